@@ -657,6 +657,7 @@ paths:
                 networks: {type: array, items: {type: string}}
                 services: {type: array, items: {type: string}}
                 labels: {type: object, additionalProperties: {type: string}}
+                endpointNames: {type: array, items: {type: string}}
                 ttlSeconds: {type: integer, default: 86400}
       responses:
         '200': {description: The new token with its secret, content: {application/json: {schema: {$ref: '#/components/schemas/Tokens'}}}}
@@ -962,6 +963,7 @@ components:
         networks: {type: array, items: {type: string}}
         services: {type: array, items: {type: string}}
         labels: {type: object, additionalProperties: {type: string}}
+        endpointNames: {type: array, items: {type: string}}
         created: {type: string, format: date-time}
         expires: {type: string, format: date-time}
         isSuperseded: {type: boolean, description: Whether a rotation of the root CA has stopped it from admitting nodes}

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         name = "token",
         description = {
             "Manage scoped tokens for laptops, CI runners and agents.",
-            "Run these commands on a manager. A scoped token expires, admits only temporary nodes, and names the networks, services and labels"
+            "Run these commands on a manager. A scoped token expires, admits only nodes that run no tasks, and lists the networks, services, names and labels"
                     + " that they may use. For hosts that run tasks, use \"swarm join-token\"."
         },
         subcommands = {
@@ -50,7 +50,7 @@ final class TokenCommand extends CommandGroup {
             },
             footer = {
                 "  overlay-node token create --network backend --label team=ci --ttl 2h ci > ci.token",
-                "  overlay-node token create --network backend --service billing --ttl 2160h billing"
+                "  overlay-node token create --network backend --service billing --name 'billing-*' --ttl 2160h billing"
             })
     static final class Create extends ClientCommand {
         @Parameters(
@@ -71,6 +71,13 @@ final class TokenCommand extends CommandGroup {
                 description =
                         "Allow endpoints to be backends of this service. Calling a service does not need it. Repeatable.")
         private List<String> services = new ArrayList<>();
+
+        @Option(
+                names = "--name",
+                paramLabel = "PATTERN",
+                description =
+                        "Allow only endpoints of this name, and reserve it for this token. A final * stands for any ending. Repeatable.")
+        private List<String> endpointNames = new ArrayList<>();
 
         @Option(
                 names = {"-l", "--label"},
@@ -99,7 +106,8 @@ final class TokenCommand extends CommandGroup {
 
         @Override
         Output execute(ControlClient node) throws IOException {
-            TokensReply created = node.sendAndWait(new CreateToken(name, networks, services, parsedLabels, seconds));
+            TokensReply created =
+                    node.sendAndWait(new CreateToken(name, networks, services, parsedLabels, endpointNames, seconds));
             return new Output(
                     created,
                     List.of(Objects.requireNonNull(created.tokens().getFirst().token())));

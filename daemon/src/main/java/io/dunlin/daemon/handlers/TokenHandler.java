@@ -31,6 +31,9 @@ record TokenHandler(Supplier<Swarm> swarm) {
         for (Map.Entry<String, String> label : request.labels().entrySet()) {
             spec = spec.label(label.getKey(), label.getValue());
         }
+        for (String pattern : request.endpointNames()) {
+            spec = spec.endpointName(pattern);
+        }
         Integer seconds = request.ttlSeconds();
         if (seconds != null) {
             spec = spec.lifetime(Duration.ofSeconds(seconds));

@@ -103,6 +103,7 @@ public final class SwarmText {
                 "  networks: " + listOrNone(token.networks()),
                 "  services: " + listOrNone(token.services()),
                 "  labels: " + listOrNone(labels(token)),
+                "  reserved names: " + listOrNone(token.endpointNames()),
                 "  nodes: " + listOrNone(token.nodes())));
         if (token.isSuperseded()) {
             lines.add("  superseded: the root CA has been rotated, so it admits no more nodes");

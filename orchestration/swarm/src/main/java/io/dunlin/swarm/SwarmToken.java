@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A snapshot of a scoped token, which admits {@linkplain SwarmConfig#temporary temporary nodes} and limits what they may
+ * A snapshot of a scoped token, which admits nodes that only attach endpoints, and limits what they may
  * use. Only the library implements this interface, and later versions may add methods.
  */
 public interface SwarmToken {
@@ -29,6 +29,13 @@ public interface SwarmToken {
     /** Returns the labels that the holder's endpoints may have. */
     Map<String, String> labels();
 
+    /**
+     * Returns the endpoint names that the token reserves, in lower case. If there are none, the holder chooses its names.
+     *
+     * @since 0.9.0
+     */
+    List<String> endpointNames();
+
     Instant created();
 
     /** Returns when the managers remove the token and its nodes. */
@@ -37,6 +44,6 @@ public interface SwarmToken {
     /** Returns whether the root CA has been rotated since the token was created. It then admits no more nodes. */
     boolean isSuperseded();
 
-    /** Returns the names of the current nodes that have joined with the token. */
+    /** Returns the names of the current nodes that have joined with the token, or have moved to it. */
     List<String> nodes();
 }

@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.lb.internal.LegalName;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,14 +25,21 @@ public final class SwarmTokenSpec {
     private final List<String> services;
     private final Map<String, String> labels;
     private final Duration lifetime;
+    private final List<String> endpoints;
 
     private SwarmTokenSpec(
-            String name, List<String> networks, List<String> services, Map<String, String> labels, Duration lifetime) {
+            String name,
+            List<String> networks,
+            List<String> services,
+            Map<String, String> labels,
+            Duration lifetime,
+            List<String> endpoints) {
         this.name = name;
         this.networks = networks;
         this.services = services;
         this.labels = Map.copyOf(labels);
         this.lifetime = lifetime;
+        this.endpoints = endpoints;
     }
 
     /**
@@ -41,12 +49,12 @@ public final class SwarmTokenSpec {
      */
     public static SwarmTokenSpec named(String name) {
         LegalName.check("token", name);
-        return new SwarmTokenSpec(name, List.of(), List.of(), Map.of(), DEFAULT_LIFETIME);
+        return new SwarmTokenSpec(name, List.of(), List.of(), Map.of(), DEFAULT_LIFETIME, List.of());
     }
 
     /** Lets the holder attach endpoints in an attachable network, given its name or ID. A token needs at least one. */
     public SwarmTokenSpec network(String network) {
-        return new SwarmTokenSpec(name, append(networks, network), services, labels, lifetime);
+        return new SwarmTokenSpec(name, append(networks, network), services, labels, lifetime, endpoints);
     }
 
     /**
@@ -55,14 +63,30 @@ public final class SwarmTokenSpec {
      */
     public SwarmTokenSpec service(String service) {
         LegalName.check("service", service);
-        return new SwarmTokenSpec(name, networks, append(services, service), labels, lifetime);
+        return new SwarmTokenSpec(name, networks, append(services, service), labels, lifetime, endpoints);
+    }
+
+    /**
+     * Reserves an endpoint name in the token's networks, or with a final {@code *} all names that begin so. The holder's
+     * endpoints may then have only the reserved names, and those of other nodes cannot have them.
+     *
+     * @throws IllegalArgumentException unless the pattern is a valid name, or the beginning of one followed by {@code *}
+     * @since 0.9.0
+     */
+    public SwarmTokenSpec endpointName(String pattern) {
+        boolean isPrefix = pattern.length() > 1 && pattern.endsWith("*");
+        if (!LegalName.isLegal(isPrefix ? pattern.substring(0, pattern.length() - 1) + "0" : pattern)) {
+            throw new IllegalArgumentException("invalid endpoint name \"" + Excerpt.of(pattern) + "\" for token " + name
+                    + ": expected a name such as kv-0, or the beginning of a name followed by *, such as kv-*");
+        }
+        return new SwarmTokenSpec(name, networks, services, labels, lifetime, append(endpoints, pattern));
     }
 
     /** Lets the holder's endpoints have a label with exactly this value. It replaces an earlier value for the key. */
     public SwarmTokenSpec label(String key, String value) {
         var all = new HashMap<>(labels);
         all.put(key, value);
-        return new SwarmTokenSpec(name, networks, services, all, lifetime);
+        return new SwarmTokenSpec(name, networks, services, all, lifetime, endpoints);
     }
 
     /**
@@ -75,7 +99,7 @@ public final class SwarmTokenSpec {
             throw new IllegalArgumentException("invalid lifetime of " + time.toSeconds() + " s for token " + name
                     + ": expected 1 s to " + MAX_LIFETIME.toDays() + " days");
         }
-        return new SwarmTokenSpec(name, networks, services, labels, time);
+        return new SwarmTokenSpec(name, networks, services, labels, time, endpoints);
     }
 
     private static List<String> append(List<String> list, String last) {
@@ -96,6 +120,15 @@ public final class SwarmTokenSpec {
 
     public Map<String, String> labels() {
         return labels;
+    }
+
+    /**
+     * Returns the patterns of {@link #endpointName}.
+     *
+     * @since 0.9.0
+     */
+    public List<String> endpointNames() {
+        return endpoints;
     }
 
     public Duration lifetime() {

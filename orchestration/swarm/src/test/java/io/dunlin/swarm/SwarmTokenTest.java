@@ -135,7 +135,7 @@ class SwarmTokenTest {
                 .withMessageNotContaining(secret);
         assertThatIOException()
                 .isThrownBy(() -> SwarmNode.join(lasting(3), secret, MANAGER))
-                .withMessageContaining("admits only temporary nodes, which have no state directory");
+                .withMessageContaining("admits no node that could run tasks");
     }
 
     @Test

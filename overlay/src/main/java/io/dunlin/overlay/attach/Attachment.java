@@ -84,7 +84,8 @@ final class Attachment implements Closeable {
                     throw new BadInput(e);
                 }
                 if (hasManagers && SwarmCluster.isRejection(e)) {
-                    throw new JoinRefusedException(OneLine.of(e), e); // The node has been removed since it joined.
+                    throw new JoinRefusedException(
+                            OneLine.of(e), e); // The node has been removed, or may not have this endpoint.
                 }
                 progress.retryAfter(OneLine.of(e));
             }
@@ -112,8 +113,9 @@ final class Attachment implements Closeable {
     private Endpoint tryAttach(EndpointSpec wanted) throws IOException {
         Optional<PeerEndpoint> namesake = livePeers()
                 .filter(peer -> peer.name().equalsIgnoreCase(wanted.name()))
+                .filter(peer -> !isReplicaOf(peer, wanted) && !yieldsTo(peer, wanted))
                 .findAny();
-        if (namesake.isPresent() && !isReplicaOf(namesake.get(), wanted)) {
+        if (namesake.isPresent()) {
             throw new IOException("the name \"" + wanted.name() + "\" is in use by an endpoint on node "
                     + namesake.get().node() + ": stop it, or choose another name");
         }
@@ -132,6 +134,15 @@ final class Attachment implements Closeable {
                     + holder.get().name() + " on node " + holder.get().node());
         }
         return network.attach(spec, options);
+    }
+
+    /** In a swarm, a backend takes its name from an endpoint that is none. */
+    private boolean yieldsTo(PeerEndpoint peer, EndpointSpec wanted) {
+        return hasManagers
+                && wanted.service() != null
+                && network.caller(peer.addresses().getFirst().toInetAddress())
+                        .filter(caller -> caller.services().isEmpty())
+                        .isPresent();
     }
 
     /** Backends of one service may share a name, which happens if their nodes have copies of one configuration file. */

@@ -13,6 +13,7 @@ import io.dunlin.node.settings.Settings;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.secrets.FollowedToken;
+import io.dunlin.overlay.secrets.TokenRenewal;
 import io.dunlin.overlay.seeds.Underlay;
 import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
@@ -56,8 +57,11 @@ public final class SwarmCluster implements Cluster {
 
     private volatile @Nullable SwarmMembership membership;
     private volatile @Nullable SwarmAgent agent;
-    private Optional<FollowedToken> token = Optional.empty(); // confined to the starting thread
-    private int rejections; // confined to the starting thread
+
+    // Confined to the starting thread.
+    private String joinedWith = "";
+    private Optional<FollowedToken> token = Optional.empty();
+    private int rejections;
 
     SwarmCluster(JoinSettings settings, Progress progress, Resources resources) {
         this.settings = settings;
@@ -83,7 +87,8 @@ public final class SwarmCluster implements Cluster {
         if (isMember) {
             StateLock.acquire(directory.orElseThrow(), progress, resources);
         }
-        SwarmMembership opened = isMember ? resume() : join();
+        Optional<SwarmMembership> resumed = isMember ? resume() : Optional.empty();
+        SwarmMembership opened = resumed.isPresent() ? resumed.get() : join();
         resources.add(opened);
         if (!isMember && directory.isPresent()) { // The join has created it.
             StateLock.acquire(directory.get(), progress, resources);
@@ -91,7 +96,7 @@ public final class SwarmCluster implements Cluster {
         membership = opened;
         progress.advance();
         progress.blockedBy("no manager of the swarm has sent this node its configuration");
-        if (isMember) {
+        if (resumed.isPresent()) {
             opened.awaitLostAssignments();
         }
         activate(opened);
@@ -119,13 +124,21 @@ public final class SwarmCluster implements Cluster {
         }
     }
 
-    private SwarmMembership resume() throws IOException {
+    /** Returns empty, and deletes the membership, if the node is out of the swarm and has a scoped token with which to return. */
+    private Optional<SwarmMembership> resume() throws IOException {
         SwarmMembership resumed = SwarmMembership.resume(memberSettings());
         List<HostPort> managers = settings.join(SwarmConfig.MANAGER_PORT);
         if (!managers.isEmpty()) {
             try {
                 resumed.findManagers(resolve(managers));
             } catch (IOException e) {
+                if (SwarmJoin.isRemoval(e)
+                        && givenToken().filter(SwarmMembership::isScoped).isPresent()) {
+                    LOG.warn("joining the swarm anew: {}", OneLine.of(e));
+                    resumed.leave(true);
+                    resumed.deleteKeyRing();
+                    return Optional.empty();
+                }
                 LOG.warn(
                         "using the managers that {} lists, not {}: {}",
                         directory.orElseThrow(),
@@ -133,15 +146,26 @@ public final class SwarmCluster implements Cluster {
                         OneLine.of(e));
             }
         }
-        return resumed;
+        return Optional.of(resumed);
+    }
+
+    /** A member with a state directory can start without its token, so one that cannot be read is only reported. */
+    private Optional<String> givenToken() {
+        try {
+            return settings.token().map(Secret::read);
+        } catch (BadInput e) {
+            LOG.warn("{}", e.getMessage());
+            return Optional.empty();
+        }
     }
 
     private SwarmMembership join() throws IOException, InterruptedException {
         Secret<String> secret = settings.token().orElseThrow();
         String first = secret.read();
-        // A member with a state directory never needs its token again.
+        joinedWith = first;
+        // A member with a state directory never needs a worker or manager token again.
         Optional<FollowedToken> followed = secret.file()
-                .filter(_ -> directory.isEmpty())
+                .filter(_ -> directory.isEmpty() || SwarmMembership.isScoped(first))
                 .map(path -> new FollowedToken(path, first, progress::announce));
         token = followed;
         var join = new SwarmJoin(() -> followed.map(FollowedToken::current).orElse(first));
@@ -226,10 +250,36 @@ public final class SwarmCluster implements Cluster {
 
     @Override
     public void followSecret(OverlayNode node) throws IOException {
-        if (token.isPresent()) {
-            resources.add(token.get());
-            token.get().follow(node);
+        // The token may have been replaced while this node was not running.
+        boolean mustPresent = joinedWith.isEmpty() && membership().hasScope();
+        String given = mustPresent ? givenToken().orElse("") : joinedWith;
+        Optional<FollowedToken> followed = mustPresent
+                ? settings.token().flatMap(Secret::file).map(path -> new FollowedToken(path, given, progress::announce))
+                : token;
+        if (followed.isPresent()) {
+            resources.add(followed.get());
+            followed.get().follow(node);
         }
+        if (followed.isPresent() || mustPresent) {
+            var renewal = new TokenRenewal(
+                    () -> followed.map(FollowedToken::current).orElse(given),
+                    joinedWith,
+                    this::moveTo,
+                    progress::announce);
+            resources.add(renewal);
+            renewal.follow(node);
+        }
+    }
+
+    /** A node with a worker or manager token needs its new token only if it must join again. */
+    private Optional<String> moveTo(String latest) throws IOException {
+        if (!membership().hasScope()) {
+            return Optional.empty();
+        }
+        if (!SwarmMembership.isScoped(latest)) {
+            throw new IOException("a running node can move only from one scoped token to another");
+        }
+        return membership().moveTo(latest);
     }
 
     @Override

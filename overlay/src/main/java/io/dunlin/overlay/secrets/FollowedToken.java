@@ -9,10 +9,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Holds the latest valid token of a file, with which a temporary node joins its swarm again. */
+/** Holds the latest valid token of a file, to which a node {@linkplain TokenRenewal moves}, or with which it joins its swarm again. */
 public final class FollowedToken extends FollowedFile {
     private volatile String token;
 
+    /** @param token the file's token, or an empty string if it has not been read */
     public FollowedToken(Path file, String token, Consumer<String> report) {
         super("token file", file, report);
         this.token = token;
@@ -38,8 +39,6 @@ public final class FollowedToken extends FollowedFile {
         } catch (BadInput e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
-        return token.equals(previous)
-                ? Optional.empty()
-                : Optional.of("this node uses the new token if it must join again");
+        return token.equals(previous) || previous.isEmpty() ? Optional.empty() : Optional.of("it has a new token");
     }
 }

@@ -28,6 +28,7 @@ public final class TokenRequests {
             List<String> networks,
             List<String> services,
             Map<String, String> labels,
+            List<String> endpointNames,
             @Nullable Integer ttlSeconds)
             implements Request<TokensReply> {}
 

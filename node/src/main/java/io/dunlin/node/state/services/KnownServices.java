@@ -127,7 +127,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         this.watches = new ServiceWatches(errors);
         this.self = self;
         this.peerNames = new PeerNames(self);
-        this.names = new NameHolders(self, endpoints, this::isInOpenNetwork);
+        this.names = new NameHolders(
+                self, endpoints, this::isInOpenNetwork, () -> !allocations.equals(Allocations.UNCHECKED));
         this.nanoClock = nanoClock;
         this.table = new AtomicReference<>(ServiceTable.empty(self));
         this.directory = new AtomicReference<>(ServiceDirectory.of(table.getPlain()));

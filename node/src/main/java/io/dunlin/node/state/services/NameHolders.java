@@ -7,20 +7,23 @@ import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Decides which endpoints have a name that several announce (docs/adr/0140). The holder is the {@linkplain Claim#OLDEST_FIRST
- * oldest}. It shares the name with its replicas, which are the backends of any of its services, and with other announcements
+ * oldest}, and in a swarm the oldest backend of a service if there is one (docs/adr/0148). It shares the name with its replicas, which are the backends of any of its services, and with other announcements
  * of its own address. The name does not lead to any other endpoint, and no access rule matches that one by it. Guarded by the
  * node's lock.
  */
@@ -33,6 +36,7 @@ public final class NameHolders {
     private final String self;
     private final EndpointClaims endpoints;
     private final Predicate<Claim> isUsable;
+    private final BooleanSupplier isSwarm;
     private final SequencedSet<NameInNetwork> changed = new LinkedHashSet<>();
     private final NavigableMap<NameInNetwork, Contest> contests = new TreeMap<>();
     private final LogOnce warned = new LogOnce();
@@ -53,10 +57,13 @@ public final class NameHolders {
             }
             String listed =
                     live.stream().limit(MAX_LISTED).map(Contest::location).collect(Collectors.joining(", "));
-            return Optional.of(PrintableText.of("it stays with its oldest holder, " + location(holder)
-                    + ", and does not lead to " + listed
-                    + (live.size() > MAX_LISTED ? " and " + (live.size() - MAX_LISTED) + " more" : "")
-                    + ": detach one endpoint or give it another name, or make them backends of one service"));
+            boolean isOldest = Claim.OLDEST_FIRST.compare(holder, live.getFirst()) < 0;
+            return Optional.of(PrintableText.of(
+                    (isOldest ? "it stays with its oldest holder, " : "it belongs to a service's backend, ")
+                            + location(holder)
+                            + ", and does not lead to " + listed
+                            + (live.size() > MAX_LISTED ? " and " + (live.size() - MAX_LISTED) + " more" : "")
+                            + ": detach one endpoint or give it another name, or make them backends of one service"));
         }
 
         private static String location(Claim claim) {
@@ -70,10 +77,11 @@ public final class NameHolders {
      *
      * @param isUsable selects the endpoints that compete, because they are in a network that this node is attached to
      */
-    NameHolders(String self, EndpointClaims endpoints, Predicate<Claim> isUsable) {
+    NameHolders(String self, EndpointClaims endpoints, Predicate<Claim> isUsable, BooleanSupplier isSwarm) {
         this.self = self;
         this.endpoints = endpoints;
         this.isUsable = isUsable;
+        this.isSwarm = isSwarm;
     }
 
     /** Sets the action for an endpoint that may have gained or lost its name. It runs before identities are published. */
@@ -123,7 +131,11 @@ public final class NameHolders {
     }
 
     private Optional<Contest> contestOf(NameInNetwork name) {
-        List<Claim> claims = claimsOf(name);
+        var claims = new ArrayList<>(claimsOf(name));
+        if (isSwarm.getAsBoolean()) {
+            claims.sort(
+                    Comparator.comparing(claim -> claim.endpoint().services().isEmpty()));
+        }
         var outranked = new LinkedHashSet<Claim>();
         for (Claim claim : claims) {
             if (!mayShare(claims.getFirst().endpoint(), claim.endpoint())) {

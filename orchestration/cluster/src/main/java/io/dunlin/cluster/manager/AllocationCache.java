@@ -1,12 +1,14 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.manager.NetworkAllocations.Entry;
+import io.dunlin.cluster.manager.NetworkAllocations.Reservation;
 import io.dunlin.cluster.manager.NetworkAllocations.TaskService;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Scope;
+import io.dunlin.cluster.state.TokenEntry;
 import io.dunlin.ipam.Address;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +55,9 @@ final class AllocationCache {
     private record Source(
             List<ClusterState.Attached> endpoints,
             Map<String, List<TaskGrants.Candidate>> tasksByNode,
-            List<TaskService> taskServices) {}
+            List<TaskService> taskServices,
+            Map<String, String> tokensByNode,
+            List<TokenEntry> reserving) {}
 
     private record Cached(long epoch, Source source, NetworkAllocations allocations) {}
 
@@ -98,12 +103,39 @@ final class AllocationCache {
         var source = new Source(
                 state.attached(network.id()),
                 tasks.in(network.id()),
-                network.isAttachable() ? tasks.servicesIn(state, network.id()) : List.of());
+                network.isAttachable() ? tasks.servicesIn(state, network.id()) : List.of(),
+                state.tokens().holders(),
+                state.tokens().reservingIn(network.name()));
         NetworkAllocations allocations = cached != null && cached.source().equals(source)
                 ? cached.allocations()
-                : NetworkAllocations.of(network.id(), entries(state, source), source.taskServices());
+                : NetworkAllocations.of(
+                        network.id(), entries(state, source), source.taskServices(), reservations(state, source));
         byNetwork.put(network.id(), new Cached(epoch, source, allocations));
         return allocations;
+    }
+
+    private static List<Reservation> reservations(ClusterState state, Source source) {
+        if (source.reserving().isEmpty()) {
+            return List.of();
+        }
+        var tokensByName = new TreeMap<String, TokenEntry>();
+        source.endpoints().stream()
+                .flatMap(endpoint -> state.node(endpoint.node()).stream())
+                .forEach(node ->
+                        state.tokens().ofNode(node.id()).ifPresent(token -> tokensByName.put(node.name(), token)));
+        return source.reserving().stream()
+                .map(token -> new Reservation(
+                        token.names(),
+                        nodesWith(tokensByName, each -> each.id().equals(token.id())),
+                        nodesWith(tokensByName, token::lendsNamesTo)))
+                .toList();
+    }
+
+    private static List<String> nodesWith(Map<String, TokenEntry> tokensByName, Predicate<TokenEntry> isSelected) {
+        return tokensByName.entrySet().stream()
+                .filter(node -> isSelected.test(node.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private static Collection<Entry> entries(ClusterState state, Source source) {

@@ -78,6 +78,11 @@ public interface ClusterMember {
 
     List<InetSocketAddress> managers();
 
+    /** Returns the gossip addresses of a few members that this node has seen, also before a restart. They are unresolved. */
+    default List<InetSocketAddress> rememberedMembers() {
+        return List.of();
+    }
+
     /** Returns the addresses besides the managers' own at which this node can reach the swarm. They are unresolved. */
     default List<InetSocketAddress> entryPoints() {
         return List.of();

@@ -39,6 +39,10 @@ final class Detour {
         members = source;
     }
 
+    List<InetSocketAddress> members() {
+        return members.get();
+    }
+
     synchronized Optional<InetSocketAddress> current() {
         return current;
     }

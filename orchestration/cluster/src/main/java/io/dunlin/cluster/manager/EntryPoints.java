@@ -40,7 +40,7 @@ final class EntryPoints {
         }
     }
 
-    private static InetSocketAddress read(ByteReader in) {
+    static InetSocketAddress read(ByteReader in) {
         return ByteReader.valid(() -> InetSocketAddress.createUnresolved(in.string(), in.int32()));
     }
 
@@ -58,10 +58,7 @@ final class EntryPoints {
     }
 
     private static List<InetSocketAddress> merge(Collection<InetSocketAddress> added, List<InetSocketAddress> known) {
-        return Stream.concat(
-                        added.stream()
-                                .map(each -> InetSocketAddress.createUnresolved(each.getHostString(), each.getPort())),
-                        known.stream())
+        return Stream.concat(added.stream().map(EntryPoints::withoutLookup), known.stream())
                 .distinct()
                 .limit(MAX_ADDRESSES)
                 .toList();
@@ -80,7 +77,11 @@ final class EntryPoints {
         }
     }
 
-    private static void write(ByteWriter out, InetSocketAddress address) {
+    static InetSocketAddress withoutLookup(InetSocketAddress address) {
+        return InetSocketAddress.createUnresolved(address.getHostString(), address.getPort());
+    }
+
+    static void write(ByteWriter out, InetSocketAddress address) {
         out.string(address.getHostString()).int32(address.getPort());
     }
 }

@@ -9,7 +9,7 @@ import java.io.IOException;
 public final class JoinAbortedException extends IOException {
     private static final long serialVersionUID = 1;
 
-    JoinAbortedException(String message) {
+    public JoinAbortedException(String message) {
         super(message);
     }
 

@@ -9,13 +9,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Everything that a worker knows about where its managers are, and the files that store it. Thread-safe. */
+/** Everything that a worker knows about where its managers and some other members are, and the files that store it. Thread-safe. */
 final class KnownAddresses {
     private static final String MANAGERS = "managers";
 
     private final AddressBook book;
     private final WorkerFiles files;
     private final EntryPoints entryPoints;
+    private final RememberedMembers members;
     private final HostLookups lookups;
 
     /** Adds the stored addresses of the managers to the book. */
@@ -39,6 +40,7 @@ final class KnownAddresses {
         this.book = book;
         this.files = files;
         this.entryPoints = new EntryPoints(files);
+        this.members = new RememberedMembers(files, host.random());
         this.lookups = new HostLookups(host);
     }
 
@@ -85,6 +87,10 @@ final class KnownAddresses {
     /** Remembers the addresses of members that this node has reached, unless they are the managers' own. */
     void addLearned(Collection<InetSocketAddress> addresses) {
         entryPoints.addLearned(without(addresses, book.all()));
+    }
+
+    RememberedMembers members() {
+        return members;
     }
 
     List<InetSocketAddress> entryPoints() {

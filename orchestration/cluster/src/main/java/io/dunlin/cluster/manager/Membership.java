@@ -1,6 +1,7 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.identity.Credentials;
+import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.raft.CorruptLogException;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.ClusterState;
@@ -247,9 +248,25 @@ public final class Membership implements ClusterMember, Closeable {
         worker.findManagers(addresses);
     }
 
+    /**
+     * Moves this node from its scoped token to another, so that it outlasts the old one. It keeps its ID, keys and addresses.
+     * Idempotent.
+     *
+     * @return the new token's name
+     * @throws RejectedException if the token is invalid, or allows less than the old one
+     */
+    public String moveTo(JoinToken token) throws IOException {
+        return worker.moveTo(token);
+    }
+
     /** Returns whether this node exists only as long as its process. */
     public boolean isTemporary() {
         return worker.isTemporary();
+    }
+
+    @Override
+    public List<InetSocketAddress> rememberedMembers() {
+        return worker.addresses().members().all();
     }
 
     @Override

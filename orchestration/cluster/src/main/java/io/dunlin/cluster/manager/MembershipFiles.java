@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** Knows the files in {@code node/} and {@code manager/} by name, so that a membership never deletes a user's. */
 final class MembershipFiles {
     private static final Pattern OF_WORKER =
-            withReplacements("credentials\\.pem|entry-points|level|managers|news|seat");
+            withReplacements("credentials\\.pem|entry-points|level|managers|members|news|seat");
     private static final Pattern OF_MANAGER =
             withReplacements("credentials\\.pem|root\\.pem|log|snapshot|vote|watermark");
 

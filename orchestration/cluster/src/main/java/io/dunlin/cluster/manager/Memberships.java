@@ -103,12 +103,6 @@ public final class Memberships {
             Collection<InetSocketAddress> managers,
             KeyPair keys)
             throws IOException {
-        if (token.isScoped()) {
-            throw new JoinAbortedException(
-                    "a scoped token admits only temporary nodes, which have no state directory: use it with forward,"
-                            + " proxy, connect, the agent without state, or SwarmConfig.temporary. Other nodes need"
-                            + " the token that \"swarm join-token worker\" prints");
-        }
         requireWritable(setup.directory());
         Optional<String> obstacle = MembershipFiles.obstacle(setup.directory());
         if (obstacle.isPresent()) {

@@ -3,6 +3,7 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
+import io.dunlin.cluster.state.NamePatterns;
 import io.dunlin.common.crypto.Sha256;
 import io.dunlin.ipam.Address;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.Set;
  * digests of the shards that it already has.
  * <pre>
  * shard: 0, digest (16) │ or: 1, list of entries │ or: 2, list of entries with grants, list of task services
+ *        │ or: 3, list of reservations
  * </pre>
  *
  * @param network the network's ID
@@ -66,11 +68,34 @@ public record NetworkAllocations(String network, List<Shard> shards) {
      */
     public record TaskService(String name, boolean isGlobal) {}
 
+    /**
+     * The endpoint names that a scoped token reserves in the network.
+     *
+     * @param holders the nodes that have the token, whose endpoints may have only these names
+     * @param borrowers the nodes of {@linkplain io.dunlin.cluster.state.TokenEntry#lendsNamesTo other tokens} that may use them too
+     */
+    public record Reservation(NamePatterns names, List<String> holders, List<String> borrowers) {
+        public Reservation {
+            holders = List.copyOf(holders);
+            borrowers = List.copyOf(borrowers);
+        }
+
+        private static void write(ByteWriter out, Reservation reservation) {
+            reservation.names.write(out);
+            out.list(reservation.holders, ByteWriter::string).list(reservation.borrowers, ByteWriter::string);
+        }
+
+        private static Reservation read(ByteReader in) {
+            return new Reservation(NamePatterns.read(in), in.list(ByteReader::string), in.list(ByteReader::string));
+        }
+    }
+
     /** How a shard is encoded. */
     private enum Form {
         DIGEST,
         ADDRESSES,
-        GRANTS
+        GRANTS,
+        RESERVATIONS
     }
 
     /** The first 128 bits of a shard's SHA-256 hash. */
@@ -98,6 +123,7 @@ public record NetworkAllocations(String network, List<Shard> shards) {
     public static final class Shard {
         private final List<Entry> entries;
         private final List<TaskService> taskServices;
+        private final List<Reservation> reservations;
         private final Form form;
         private final Digest digest;
 
@@ -107,6 +133,7 @@ public record NetworkAllocations(String network, List<Shard> shards) {
         private Shard(List<Entry> entries, List<TaskService> taskServices) {
             this.entries = List.copyOf(entries);
             this.taskServices = List.copyOf(taskServices);
+            this.reservations = List.of();
             boolean hasGrants = !taskServices.isEmpty()
                     || entries.stream().anyMatch(entry -> entry.grants().isPresent());
             this.form = hasGrants ? Form.GRANTS : Form.ADDRESSES;
@@ -115,6 +142,18 @@ public record NetworkAllocations(String network, List<Shard> shards) {
             this.encoded = out.toBytes();
             // The digest of a shard without grants omits the form. Managers and nodes must compute the same one.
             this.digest = Digest.of(hasGrants ? encoded : Arrays.copyOfRange(encoded, 1, encoded.length));
+        }
+
+        private Shard(List<Reservation> reservations) {
+            this.entries = List.of();
+            this.taskServices = List.of();
+            this.reservations = List.copyOf(reservations);
+            this.form = Form.RESERVATIONS;
+            this.encoded = new ByteWriter()
+                    .constant(form)
+                    .list(reservations, Reservation::write)
+                    .toBytes();
+            this.digest = Digest.of(encoded);
         }
 
         private void writeContent(ByteWriter out) {
@@ -151,7 +190,8 @@ public record NetworkAllocations(String network, List<Shard> shards) {
      * Splits per-node allocations into shards. The split is deterministic, so every manager produces the same shards
      * from the same input.
      */
-    static NetworkAllocations of(String network, Collection<Entry> entries, List<TaskService> taskServices) {
+    static NetworkAllocations of(
+            String network, Collection<Entry> entries, List<TaskService> taskServices, List<Reservation> reservations) {
         int addresses =
                 entries.stream().mapToInt(entry -> entry.addresses().size()).sum();
         int wanted = Math.min(entries.size(), 2 * (int) Math.sqrt(addresses) - (int) Math.sqrt(entries.size()));
@@ -168,7 +208,14 @@ public record NetworkAllocations(String network, List<Shard> shards) {
         if (!taskServices.isEmpty()) {
             shards.add(new Shard(List.of(), taskServices));
         }
+        if (!reservations.isEmpty()) {
+            shards.add(new Shard(reservations));
+        }
         return new NetworkAllocations(network, shards);
+    }
+
+    public List<Reservation> reservations() {
+        return shards.stream().flatMap(shard -> shard.reservations.stream()).toList();
     }
 
     /** Returns the services that run tasks, if the network is attachable and the allocations have grants. */
@@ -203,8 +250,11 @@ public record NetworkAllocations(String network, List<Shard> shards) {
     static NetworkAllocations read(ByteReader in, Map<Digest, Shard> known) {
         return new NetworkAllocations(in.string(), in.list(each -> {
             Form form = each.constant(Form.class);
-            Shard shard =
-                    form == Form.DIGEST ? known.get(Digest.read(each)) : Shard.readContent(each, form == Form.GRANTS);
+            Shard shard = switch (form) {
+                case DIGEST -> known.get(Digest.read(each));
+                case ADDRESSES, GRANTS -> Shard.readContent(each, form == Form.GRANTS);
+                case RESERVATIONS -> new Shard(each.list(Reservation::read));
+            };
             if (shard == null) {
                 throw new MalformedBytesException("the update refers to allocations that this node does not have");
             }

@@ -43,7 +43,16 @@ record Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, Add
      *
      * @param token the token's ID if it is scoped
      */
-    private record Grant(Role role, Optional<String> token) {}
+    private record Grant(Role role, Optional<String> token) {
+        Command toAdd(NodeEntry node, boolean isTemporary) {
+            if (token.isEmpty()) {
+                return isTemporary ? new Command.AddTemporaryNode(node) : new Command.AddNode(node, "");
+            }
+            return isTemporary
+                    ? new Command.AddScopedNode(node, token.get())
+                    : new Command.AddStatefulScopedNode(node, token.get());
+        }
+    }
 
     private void catchUp() throws IOException {
         new ReadBarrier(consensus.identity().self().node(), store, host).await();
@@ -69,21 +78,18 @@ record Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, Add
             String node = RootCa.node(request);
             // Check the token before the read barrier, so that callers without a valid token cannot append to the Raft
             // log.
-            var _ = grant(token, isTemporary);
+            var _ = grant(token);
             Optional<String> tooOld = WorkerRequests.refusalOfLevel(level);
             if (tooOld.isPresent()) {
                 throw new RejectedException(tooOld.get());
             }
             catchUp();
-            Grant grant = grant(token, isTemporary);
+            Grant grant = grant(token);
             Role role = grant.role();
             String unique = store.read(state -> state.nodeNames().nameFor(node, name));
             NodeEntry entry =
                     NodeEntry.of(node, unique, role, level, host.clock().millis());
-            Outcome outcome = grant.token().isPresent()
-                    ? store.change(
-                            new Command.AddScopedNode(entry, grant.token().get()))
-                    : store.change(isTemporary ? new Command.AddTemporaryNode(entry) : new Command.AddNode(entry, ""));
+            Outcome outcome = store.change(grant.toAdd(entry, isTemporary));
             if (outcome instanceof Outcome.Rejected(var reason, var text) && reason != Outcome.Reason.EXISTS) {
                 throw new RejectedException(codeOfRefusedJoin(node), text);
             }
@@ -118,7 +124,7 @@ record Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, Add
 
     Role roleOf(String token) throws IOException {
         try {
-            return grant(parse(token), true).role();
+            return grant(parse(token)).role();
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
@@ -144,21 +150,42 @@ record Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, Add
         }
     }
 
-    private Grant grant(JoinToken token, boolean isTemporary) throws IOException, GeneralSecurityException {
-        if (!token.isScoped()) {
-            return new Grant(role(token), Optional.empty());
-        }
+    private Grant grant(JoinToken token) throws IOException, GeneralSecurityException {
+        return token.isScoped()
+                ? new Grant(Role.WORKER, Optional.of(entryOf(token).id()))
+                : new Grant(role(token), Optional.empty());
+    }
+
+    private TokenEntry entryOf(JoinToken token) throws IOException {
         String hash = token.hash();
-        TokenEntry entry = store.read(state -> state.tokens().withHash(hash))
+        return store.read(state -> state.tokens().withHash(hash))
                 .filter(found -> !found.isExpired(host.clock()))
                 .orElseThrow(
                         () -> new RejectedException(
                                 "this scoped token has expired or has been revoked, or the"
                                         + " swarm's root CA has been rotated: run \"overlay-node token create\" on a manager for a new one"));
-        if (!isTemporary) {
-            throw new RejectedException("a scoped token admits only temporary nodes");
+    }
+
+    /**
+     * Moves a node to the scoped token that it presents, and returns that token's name. A request that changes nothing, or is
+     * bound to be rejected, appends nothing to the Raft log.
+     */
+    String move(String node, String text) throws IOException {
+        TokenEntry token = entryOf(parse(text));
+        if (store.read(state -> state.tokens().ofNode(node))
+                .filter(token::equals)
+                .isEmpty()) {
+            Optional<Outcome> refusal = store.read(state -> state.refusalOfMove(node, token.id()));
+            if (refusal.isEmpty() && store.read(ClusterState::level) < ClusterState.NAMES_LEVEL) {
+                throw new RejectedException("the swarm has format level " + store.read(ClusterState::level)
+                        + ", in which a node cannot change its token: upgrade all managers");
+            }
+            Manager.require(
+                    refusal.isPresent()
+                            ? refusal.get()
+                            : store.changeAndCatchUp(new Command.MoveToToken(node, token.id())));
         }
-        return new Grant(Role.WORKER, Optional.of(entry.id()));
+        return token.name();
     }
 
     private Role role(JoinToken token) throws IOException, GeneralSecurityException {

@@ -110,6 +110,10 @@ final class RpcHandler implements RpcServer.Handler {
                         .registrar
                         .renew(presented.orElseThrow(), in.byteArray())
                         .toBytes();
+            case MOVE_TO_TOKEN ->
+                new ByteWriter()
+                        .string(components.registrar.move(node(presented), in.string()))
+                        .toBytes();
             case DECIDE -> {
                 var out = new ByteWriter();
                 Outcome.write(out, commit(presented, Request.read(in.byteArray())));

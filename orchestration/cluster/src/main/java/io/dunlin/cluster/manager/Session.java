@@ -144,6 +144,11 @@ final class Session implements Closeable {
         detour.setMembers(members);
     }
 
+    /** Returns the gossip addresses of the live members. */
+    List<InetSocketAddress> members() {
+        return detour.members();
+    }
+
     /** Prefers an address at which a manager has just responded. */
     void prefer(InetSocketAddress address) {
         selector.onResponse(address);

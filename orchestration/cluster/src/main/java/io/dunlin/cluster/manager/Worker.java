@@ -3,6 +3,7 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Credentials;
+import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.UntrustedPeerException;
 import io.dunlin.cluster.manager.JoinClient.Member;
@@ -318,6 +319,15 @@ public final class Worker implements Closeable {
         return session.call(request, setup.commitTimeout()).list(ByteReader::string);
     }
 
+    /** Implements {@link Membership#moveTo}. */
+    String moveTo(JoinToken token) throws IOException {
+        byte[] request = new ByteWriter()
+                .constant(RpcMethod.MOVE_TO_TOKEN)
+                .string(token.format())
+                .toBytes();
+        return session.callOnce(request, setup.commitTimeout()).string();
+    }
+
     /** Fetches the content of a secret that a task on this node uses. */
     byte[] secret(String name) throws IOException {
         long since = assignments().map(Assignments::index).orElse(0L);
@@ -450,6 +460,9 @@ public final class Worker implements Closeable {
             adopt(VersionedUpdate.apply(update, assignments));
         }
         version = answer.int64();
+        if (!isTemporary()) {
+            addresses.members().update(session.members());
+        }
     }
 
     private void adopt(Assignments now) throws IOException {

@@ -40,7 +40,9 @@ public enum RpcMethod {
     /** Passes a node's reply on to the manager that issued the query, which the node may be unable to reach. */
     RELAY_REPLY(Access.MANAGER),
     /** Lists the names of the attachable networks. */
-    LIST_ATTACHABLE(Access.NODE);
+    LIST_ATTACHABLE(Access.NODE),
+    /** Moves the calling node from its scoped token to the one that it presents. */
+    MOVE_TO_TOKEN(Access.NODE);
 
     private final Access access;
 

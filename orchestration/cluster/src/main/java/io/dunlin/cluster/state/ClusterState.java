@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  */
 public final class ClusterState {
     /** The highest {@linkplain #level() state format level} that this version supports. */
-    public static final int NEWEST_LEVEL = 10;
+    public static final int NEWEST_LEVEL = 11;
 
     /**
      * The lowest state format level at which managers schedule tasks and accept users' changes. Lower levels exist only
@@ -73,6 +73,12 @@ public final class ClusterState {
      * to it encrypts the existing networks, and needs all nodes, because a node below it cannot switch while it runs.
      */
     public static final int ENCRYPTED_LEVEL = 10;
+
+    /**
+     * The lowest state format level at which a scoped token can reserve endpoint names, admit a node that keeps its state, and
+     * take over the nodes of another token.
+     */
+    public static final int NAMES_LEVEL = 11;
 
     /** The prefix of a node's ingress endpoint name, which is followed by the node's name. */
     static final String INGRESS_PREFIX = "ingress-";
@@ -141,10 +147,14 @@ public final class ClusterState {
 
     /**
      * Returns the level to which the swarm should be raised, or empty if its level suffices. That is
-     * {@link #ENCRYPTED_LEVEL} once all nodes support it, and {@link #MIN_LEVEL} until then.
+     * {@link #MIN_LEVEL} until all nodes support {@link #ENCRYPTED_LEVEL}, and then the highest level that all managers support.
      */
     public OptionalInt levelToRaise() {
-        int wanted = nodes().stream().allMatch(node -> node.level() >= ENCRYPTED_LEVEL) ? ENCRYPTED_LEVEL : MIN_LEVEL;
+        int ofManagers = nodes().stream()
+                .filter(node -> node.role() == Role.MANAGER)
+                .mapToInt(NodeEntry::level)
+                .reduce(NEWEST_LEVEL, Math::min);
+        int wanted = nodes().stream().allMatch(node -> node.level() >= ENCRYPTED_LEVEL) ? ofManagers : MIN_LEVEL;
         return wanted > data.level && !data.swarm.isEmpty() ? OptionalInt.of(wanted) : OptionalInt.empty();
     }
 
@@ -242,6 +252,15 @@ public final class ClusterState {
     /** Returns what a node may use, given its ID. Returns empty unless it is a member that has joined with a scoped token. */
     public Optional<Scope> scope(String node) {
         return data.tokens.ofNode(node).map(TokenEntry::scope);
+    }
+
+    boolean onlyAttaches(String node) {
+        return data.onlyAttaches(node);
+    }
+
+    /** Returns why a {@link Command.MoveToToken} would be rejected, or empty if it would not. */
+    public Optional<Outcome> refusalOfMove(String node, String token) {
+        return Permissions.checkMove(data, node, token);
     }
 
     /** Returns whether the swarm refuses nodes and identities that cannot be verified. This is never turned off again. */

@@ -39,11 +39,17 @@ public sealed interface Command {
     /** Rotates the keys that departed temporary nodes know, if there are any. Requires format level 7. */
     record RetireKeys() implements Command {}
 
-    /** Stores a scoped token. Requires format level 8, which the workers must support too. */
+    /** Stores a scoped token. Requires format level 8, or 11 if it reserves names, which the workers must support too. */
     record CreateToken(TokenEntry token) implements Command {}
 
     /** Adds a temporary worker that has presented the scoped token with the given ID. Requires format level 8. */
     record AddScopedNode(NodeEntry node, String token) implements Command {}
+
+    /** Like {@link AddScopedNode}, for a worker that stays a member while its process is not running. Requires format level 11. */
+    record AddStatefulScopedNode(NodeEntry node, String token) implements Command {}
+
+    /** Moves a node from its scoped token to the one with the given ID, which it has presented. Requires format level 11. */
+    record MoveToToken(String node, String token) implements Command {}
 
     /** Removes a scoped token and its nodes, and rotates the keys that they know. Requires format level 8. */
     record RevokeToken(String token) implements Command {}
@@ -289,6 +295,8 @@ public sealed interface Command {
                         ServiceEntry.minLevel(service.settings()),
                         service.ports().isEmpty() ? 1 : 3);
             case CreateNetwork(var network) when network.isPlaintext() -> 10;
+            case CreateToken(var token) when !token.names().isEmpty() -> 11;
+            case AddStatefulScopedNode _, MoveToToken _ -> 11;
             case SetHeartbeat _ -> 9;
             case CreateToken _, AddScopedNode _, RevokeToken _, RequireVerified _ -> 8;
             case UpdateNode _, UpdateSecret _, AddTemporaryNode _, RemoveTemporaryNode _, RetireKeys _ -> 7;

@@ -6,6 +6,7 @@ import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
 import io.dunlin.cluster.state.Command.AddScopedNode;
+import io.dunlin.cluster.state.Command.AddStatefulScopedNode;
 import io.dunlin.cluster.state.Command.AddTemporaryNode;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.BindKey;
@@ -17,6 +18,7 @@ import io.dunlin.cluster.state.Command.CreateToken;
 import io.dunlin.cluster.state.Command.Detach;
 import io.dunlin.cluster.state.Command.HoldsRoot;
 import io.dunlin.cluster.state.Command.InitSwarm;
+import io.dunlin.cluster.state.Command.MoveToToken;
 import io.dunlin.cluster.state.Command.PlanTasks;
 import io.dunlin.cluster.state.Command.ProposeRoot;
 import io.dunlin.cluster.state.Command.RaiseLevel;
@@ -133,7 +135,7 @@ final class CommandFormat {
             case AddTemporaryNode(var node) -> node.write(out.int32(35));
             case RemoveTemporaryNode(var node) -> out.int32(36).string(node);
             case RetireKeys _ -> out.int32(37);
-            case CreateToken(var token) -> token.write(out.int32(38));
+            case CreateToken(var token) when token.names().isEmpty() -> token.write(out.int32(38));
             case AddScopedNode(var node, var token) -> {
                 node.write(out.int32(39));
                 out.string(token);
@@ -141,6 +143,15 @@ final class CommandFormat {
             case RevokeToken(var token) -> out.int32(40).string(token);
             case RequireVerified _ -> out.int32(41);
             case SetHeartbeat(var period) -> out.int32(42).int64(period.toNanos());
+            case CreateToken(var token) -> {
+                token.write(out.int32(43));
+                token.names().write(out);
+            }
+            case AddStatefulScopedNode(var node, var token) -> {
+                node.write(out.int32(44));
+                out.string(token);
+            }
+            case MoveToToken(var node, var token) -> out.int32(45).string(node).string(token);
         }
     }
 
@@ -199,6 +210,15 @@ final class CommandFormat {
             case 40 -> new RevokeToken(in.string());
             case 41 -> new RequireVerified();
             case 42 -> new SetHeartbeat(Heartbeat.read(in));
+            case 43 -> {
+                TokenEntry token = TokenEntry.read(in).withNames(NamePatterns.read(in));
+                if (token.names().isEmpty()) { // Each command has exactly one encoding.
+                    throw new MalformedBytesException("the token is marked as reserving names, but has none");
+                }
+                yield new CreateToken(token);
+            }
+            case 44 -> new AddStatefulScopedNode(NodeEntry.read(in), in.string());
+            case 45 -> new MoveToToken(in.string(), in.string());
             default -> throw new MalformedBytesException("unknown command type " + kind);
         };
     }

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
  * Keeps a feature out of a swarm that has a node without it, and such nodes out of a swarm that uses it. A node below
  * {@link ClusterState#EXTENDED_LEVEL} would leave its backends open, and its endpoints without multicast. A node below
  * {@link ClusterState#VERIFIED_LEVEL} cannot be verified, and would accept services and labels outside a token's scope.
- * A node below {@link ClusterState#ENCRYPTED_LEVEL} cannot read the mark of a plaintext network.
+ * A node below {@link ClusterState#ENCRYPTED_LEVEL} cannot read the mark of a plaintext network, and one below
+ * {@link ClusterState#NAMES_LEVEL} cannot read the names that a token reserves.
  * All nodes count, because any of them may be given a task or attach an endpoint.
  */
 public final class FeatureGate {
@@ -34,6 +35,9 @@ public final class FeatureGate {
                         nodes, ClusterState.ENCRYPTED_LEVEL, "network " + network.name() + " has the option plaintext");
             case CreateNetwork(var network)
             when network.hasMulticast() -> requireAll(nodes, "network " + network.name() + " has the option multicast");
+            case CreateToken(var token)
+            when !token.names().isEmpty() ->
+                requireAll(nodes, ClusterState.NAMES_LEVEL, "token " + token.name() + " reserves names");
             case CreateToken _ ->
                 requireAll(nodes, ClusterState.VERIFIED_LEVEL, "a scoped token needs verified identities");
             case RequireVerified _ ->
@@ -64,6 +68,8 @@ public final class FeatureGate {
                 .or(() -> verifiedFeature(data, node.level()))
                 .or(() -> sharedHostPort(data, node.level()))
                 .or(() -> plaintextNetwork(data, node.level()))
+                .or(() -> Optional.of("the names that a token of this swarm reserves")
+                        .filter(_ -> node.level() < ClusterState.NAMES_LEVEL && data.tokens.hasNames()))
                 .map(feature -> Outcome.rejected(
                         Reason.TOO_NEW,
                         "node " + node.describe() + " runs a version that does not support " + feature

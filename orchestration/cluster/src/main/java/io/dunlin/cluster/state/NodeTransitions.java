@@ -27,6 +27,12 @@ record NodeTransitions(StateData data, TaskTransitions tasks) {
                     "node " + data.nodes.find(id).map(NodeEntry::describe).orElse(id)
                             + " is temporary, so it has no disk for the Raft log and cannot be a manager: promote another node");
         }
+        if (role == Role.MANAGER && data.onlyAttaches(id)) {
+            return Outcome.rejected(
+                    Reason.NOT_ALLOWED,
+                    "node " + data.nodes.find(id).map(NodeEntry::describe).orElse(id)
+                            + " has joined with a scoped token, so it cannot be a manager: promote another node");
+        }
         return data.nodes
                 .find(id)
                 .filter(node -> role == Role.MANAGER && isTooOld(node))
@@ -125,9 +131,22 @@ record NodeTransitions(StateData data, TaskTransitions tasks) {
     }
 
     Outcome addScoped(NodeEntry node, String token) {
+        return admit(node.id(), token, () -> addTemporary(node));
+    }
+
+    Outcome addStatefulScoped(NodeEntry node, String token) {
+        return admit(node.id(), token, () -> add(new AddNode(node.worker(), "")));
+    }
+
+    private Outcome admit(String node, String token, Supplier<Outcome> add) {
         return data.tokens
-                .refusal(token, node.id())
-                .orElseGet(() -> Transitions.ifDone(addTemporary(node), () -> data.tokens.addNode(node.id(), token)));
+                .refusal(token, node)
+                .orElseGet(() -> Transitions.ifDone(add.get(), () -> data.tokens.addNode(node, token)));
+    }
+
+    Outcome move(String node, String token) {
+        data.tokens.addNode(node, token);
+        return Outcome.DONE;
     }
 
     /**
@@ -138,7 +157,9 @@ record NodeTransitions(StateData data, TaskTransitions tasks) {
         if (data.tokens.find(token).isEmpty()) {
             return Outcome.rejected(Reason.NOT_FOUND, "token " + token + " not found");
         }
-        data.tokens.nodesOf(token).forEach(this::removeTemporary);
+        for (String node : data.tokens.nodesOf(token)) {
+            var _ = data.temporary.contains(node) ? removeTemporary(node) : remove(new RemoveNode(node, true));
+        }
         data.tokens.remove(token);
         return retireKeys();
     }
@@ -162,11 +183,11 @@ record NodeTransitions(StateData data, TaskTransitions tasks) {
         return Outcome.DONE;
     }
 
-    /** Records a node's capacity. A temporary node gets no tasks, whatever it offers. */
+    /** Records a node's capacity. One that only attaches endpoints gets no tasks, whatever it offers. */
     Outcome setCapacity(String node, NodeCapacity offered) {
         data.tasks.setCapacity(
                 node,
-                data.temporary.contains(node)
+                data.onlyAttaches(node)
                         ? new NodeCapacity(List.of(), offered.resources(), offered.description())
                         : offered);
         return Outcome.DONE;

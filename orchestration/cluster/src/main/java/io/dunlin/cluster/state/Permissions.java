@@ -28,7 +28,7 @@ final class Permissions {
     }
 
     /**
-     * Returns the rejection of a command that the sender's scope does not allow. This is part of the state machine, because
+     * Returns the rejection of a command that the sender's scope, or another token's names, do not allow. This is part of the state machine, because
      * a leader that has just been elected may not know the scope yet when it validates the request.
      */
     static Optional<Outcome> checkScope(StateData data, Request request) {
@@ -44,7 +44,59 @@ final class Permissions {
                         Optional.of("a node with a scoped token cannot remove itself: it departs when it is closed");
                     default -> Optional.<String>empty();
                 })
+                .or(() -> request.command() instanceof Command.Attach attach
+                        ? nameRefusal(data, attach)
+                        : Optional.empty())
                 .map(reason -> Outcome.rejected(Outcome.Reason.NOT_ALLOWED, reason));
+    }
+
+    /** The swarm names the endpoints of its tasks and of the routing mesh, so no token can reserve those. */
+    private static Optional<String> nameRefusal(StateData data, Command.Attach attach) {
+        return data.networks
+                .find(attach.network())
+                .flatMap(network ->
+                        data.tokens.nameRefusal(data.tokens.ofNode(attach.node()), network.name(), attach.endpoint()))
+                .filter(_ -> !data.isTaskEndpoint(attach) && !isIngress(data, attach));
+    }
+
+    private static boolean isIngress(StateData data, Command.Attach attach) {
+        return !data.onlyAttaches(attach.node())
+                && data.nodes
+                        .find(attach.node())
+                        .filter(node -> node.ingressEndpoint().equals(attach.endpoint()))
+                        .isPresent();
+    }
+
+    /**
+     * Returns why a node cannot move to a token. The managers do not know which services and labels its endpoints have, so the
+     * new token must allow all that the old one does.
+     */
+    static Optional<Outcome> checkMove(StateData data, String node, String id) {
+        TokenEntry old = data.tokens.ofNode(node).orElse(null);
+        if (old == null) {
+            return Optional.of(
+                    Outcome.rejected(Outcome.Reason.NOT_ALLOWED, "this node has not joined with a scoped token"));
+        }
+        return data.tokens.refusalOfMove(id, node).or(() -> {
+            TokenEntry next = data.tokens.find(id).orElseThrow();
+            return next.scope()
+                    .missing(old.scope())
+                    .or(() -> missingName(data, node, next))
+                    .map(option -> Outcome.rejected(
+                            Outcome.Reason.NOT_ALLOWED,
+                            "token " + next.name() + " cannot replace token " + old.name()
+                                    + ", because it was created without " + option));
+        });
+    }
+
+    private static Optional<String> missingName(StateData data, String node, TokenEntry next) {
+        return data.networks.all().stream()
+                .flatMap(network -> data.networks.endpoints(network.id(), node).stream()
+                        .filter(endpoint -> data.tokens
+                                .nameRefusal(Optional.of(next), network.name(), endpoint.name())
+                                .isPresent()))
+                .map(endpoint -> "--name " + endpoint.name())
+                .findFirst();
     }
 
     static Outcome notAManager() {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What the holder of a {@linkplain TokenEntry scoped token} may use. Only the listed items are allowed, so an empty list
@@ -38,6 +39,26 @@ public record Scope(List<String> networks, List<String> services, SortedMap<Stri
 
     public boolean allowsLabel(String key, String value) {
         return value.equals(labels.get(key));
+    }
+
+    boolean sharesServiceWith(Scope other) {
+        return !Collections.disjoint(services, other.services);
+    }
+
+    /** Returns the first item of another scope that this one lacks, as the option that would add it. */
+    Optional<String> missing(Scope other) {
+        return Stream.of(
+                        other.networks.stream()
+                                .filter(each -> !allowsNetwork(each))
+                                .map("--network "::concat),
+                        other.services.stream()
+                                .filter(each -> !allowsService(each))
+                                .map("--service "::concat),
+                        other.labels.entrySet().stream()
+                                .filter(each -> !allowsLabel(each.getKey(), each.getValue()))
+                                .map(each -> "--label " + format(each)))
+                .flatMap(options -> options)
+                .findFirst();
     }
 
     /** Returns the error message for a network outside the scope, or empty if the scope has it. */
@@ -70,7 +91,7 @@ public record Scope(List<String> networks, List<String> services, SortedMap<Stri
         return label.getKey() + "=" + label.getValue();
     }
 
-    private static String outside(String kind, String value, List<String> allowed) {
+    static String outside(String kind, String value, List<String> allowed) {
         return kind + " " + value + " is outside the scope of this node's token, which allows "
                 + (allowed.isEmpty() ? "no " + kind + "s" : String.join(", ", allowed))
                 + ": use a token that was created with --" + kind + " " + value;

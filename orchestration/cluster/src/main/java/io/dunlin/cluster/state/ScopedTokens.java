@@ -66,6 +66,9 @@ public final class ScopedTokens {
     Outcome create(TokenEntry token) {
         var encoded = new ByteWriter();
         token.write(encoded);
+        if (!token.names().isEmpty()) {
+            token.names().write(encoded);
+        }
         int size = encoded.toBytes().length;
         if (size > MAX_TOKEN_BYTES) {
             return Outcome.rejected(
@@ -81,17 +84,96 @@ public final class ScopedTokens {
             return Outcome.rejected(
                     Reason.EXHAUSTED, "the swarm already has " + MAX_TOKENS + " tokens: remove one with \"token rm\"");
         }
-        byId.put(token.id(), token);
-        return Outcome.DONE;
+        Optional<Outcome> conflict =
+                all().stream().flatMap(other -> conflict(token, other).stream()).findFirst();
+        if (conflict.isEmpty()) {
+            byId.put(token.id(), token);
+        }
+        return conflict.orElse(Outcome.DONE);
+    }
+
+    /** A token and its successor have the same names, so an overlap is a mistake only if their services differ. */
+    private static Optional<Outcome> conflict(TokenEntry token, TokenEntry other) {
+        Scope scope = token.scope();
+        boolean mayShare = scope.sharesServiceWith(other.scope())
+                || scope.services().equals(other.scope().services())
+                || scope.networks().stream().noneMatch(other.scope()::allowsNetwork);
+        return other.names()
+                .overlap(token.names())
+                .filter(_ -> !mayShare)
+                .map(pattern -> Outcome.rejected(
+                        Reason.EXISTS,
+                        "token " + other.name() + " already reserves the name " + pattern
+                                + ", and has other services: choose other names, or remove that token"));
+    }
+
+    /** Returns the tokens that reserve names in a network, given its name. */
+    public List<TokenEntry> reservingIn(String network) {
+        return byId.values().stream()
+                .filter(token -> !token.names().isEmpty() && token.scope().allowsNetwork(network))
+                .toList();
+    }
+
+    /**
+     * Returns why an endpoint may not have a name, or empty if it may.
+     *
+     * @param own the token of the endpoint's node, if it has a scoped one
+     */
+    Optional<String> nameRefusal(Optional<TokenEntry> own, String network, String endpoint) {
+        NamePatterns allowed = own.map(TokenEntry::names).orElse(NamePatterns.NONE);
+        if (!allowed.isEmpty()) {
+            return allowed.matches(endpoint, network)
+                    ? Optional.empty()
+                    : Optional.of(Scope.outside("name", endpoint, allowed.all()));
+        }
+        List<TokenEntry> reserving = reservingIn(network).stream()
+                .filter(token -> token.names().matches(endpoint, network))
+                .toList();
+        return reserving.isEmpty()
+                        || reserving.stream()
+                                .anyMatch(
+                                        token -> own.filter(token::lendsNamesTo).isPresent())
+                ? Optional.empty()
+                : Optional.of("the name " + endpoint + " is reserved by a scoped token in network " + network
+                        + ": choose another name, or use a token that was created with --name " + endpoint);
+    }
+
+    /** Returns a copy of the token IDs, keyed by the IDs of their nodes. */
+    public Map<String, String> holders() {
+        return Map.copyOf(byNode);
+    }
+
+    boolean hasNames() {
+        return byId.values().stream().anyMatch(token -> !token.names().isEmpty());
+    }
+
+    void writeNames(ByteWriter out) {
+        byId.values().forEach(token -> token.names().write(out));
+    }
+
+    void readNames(ByteReader in) {
+        byId.replaceAll((_, token) -> token.withNames(NamePatterns.read(in)));
+        if (!hasNames()) { // Each state has exactly one encoding.
+            throw new MalformedBytesException("the state lists the names of its tokens, but none has any");
+        }
     }
 
     /** Returns why a token cannot admit a node, or empty if it can. */
     Optional<Outcome> refusal(String id, String node) {
+        return refusal(id, byNode.containsKey(node));
+    }
+
+    /** Returns why a token cannot take over a node, or empty if it can. */
+    Optional<Outcome> refusalOfMove(String id, String node) {
+        return refusal(id, id.equals(byNode.get(node)));
+    }
+
+    private Optional<Outcome> refusal(String id, boolean isCounted) {
         TokenEntry token = byId.get(id);
         if (token == null || token.isSuperseded()) {
             return Optional.of(Outcome.rejected(Reason.NOT_ALLOWED, "this token has just been revoked"));
         }
-        return byNode.containsKey(node) || nodesOf(id).size() < MAX_NODES
+        return isCounted || nodesOf(id).size() < MAX_NODES
                 ? Optional.empty()
                 : Optional.of(Outcome.rejected(
                         Reason.EXHAUSTED,

@@ -18,7 +18,7 @@ import java.util.List;
  * encoding of level 6, in the same order as the entries that they belong to. The retired networks and the revisions come last,
  * followed by the temporary nodes if the swarm has had any. {@link ClusterState#VERIFIED_LEVEL} always has the temporary
  * nodes, and appends the scoped tokens and {@code requiresVerified}. {@link ClusterState#HEARTBEAT_LEVEL} appends the
- * heartbeat.
+ * heartbeat, and {@link ClusterState#NAMES_LEVEL} each token's endpoint names if any token has some.
  */
 final class StateData {
     String swarm = "";
@@ -64,6 +64,11 @@ final class StateData {
         return services.find(task.service())
                 .map(service -> task.networks().isEmpty() ? List.of(service.network()) : task.networks())
                 .orElse(List.of());
+    }
+
+    /** Returns whether a node may only attach endpoints: it gets no tasks, publishes no ports, and is never a manager. */
+    boolean onlyAttaches(String node) {
+        return temporary.contains(node) || tokens.ofNode(node).isPresent();
     }
 
     List<String> managerIds() {
@@ -125,6 +130,9 @@ final class StateData {
         if (level >= ClusterState.HEARTBEAT_LEVEL) {
             out.int64(heartbeat.toNanos());
         }
+        if (tokens.hasNames()) {
+            tokens.writeNames(out);
+        }
         return out.toBytes();
     }
 
@@ -163,6 +171,9 @@ final class StateData {
         }
         if (level >= ClusterState.HEARTBEAT_LEVEL) {
             state.heartbeat = Heartbeat.read(in);
+        }
+        if (level >= ClusterState.NAMES_LEVEL && !in.isAtEnd()) {
+            state.tokens.readNames(in);
         }
         in.requireEnd();
         state.level = level;

@@ -3,6 +3,7 @@ package io.dunlin.cluster.state;
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
 import io.dunlin.cluster.state.Command.AddScopedNode;
+import io.dunlin.cluster.state.Command.AddStatefulScopedNode;
 import io.dunlin.cluster.state.Command.AddTemporaryNode;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.BindKey;
@@ -14,6 +15,7 @@ import io.dunlin.cluster.state.Command.CreateToken;
 import io.dunlin.cluster.state.Command.Detach;
 import io.dunlin.cluster.state.Command.HoldsRoot;
 import io.dunlin.cluster.state.Command.InitSwarm;
+import io.dunlin.cluster.state.Command.MoveToToken;
 import io.dunlin.cluster.state.Command.PlanTasks;
 import io.dunlin.cluster.state.Command.ProposeRoot;
 import io.dunlin.cluster.state.Command.RaiseLevel;
@@ -121,6 +123,9 @@ final class Transitions {
             case RetireKeys _ -> nodes.retireKeys();
             case CreateToken(var token) -> createToken(token);
             case AddScopedNode(var node, var token) -> nodes.addScoped(node, token);
+            case AddStatefulScopedNode(var node, var token) -> nodes.addStatefulScoped(node, token);
+            case MoveToToken(var node, var token) ->
+                Permissions.checkMove(data, node, token).orElseGet(() -> nodes.move(node, token));
             case RevokeToken(var token) -> nodes.revoke(token);
             case RequireVerified _ -> {
                 data.requiresVerified = true;

@@ -3,6 +3,7 @@ package io.dunlin.cluster.state;
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
 import io.dunlin.cluster.state.Command.AddScopedNode;
+import io.dunlin.cluster.state.Command.AddStatefulScopedNode;
 import io.dunlin.cluster.state.Command.AddTemporaryNode;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.Certified;
@@ -12,6 +13,7 @@ import io.dunlin.cluster.state.Command.CreateService;
 import io.dunlin.cluster.state.Command.CreateToken;
 import io.dunlin.cluster.state.Command.Detach;
 import io.dunlin.cluster.state.Command.InitSwarm;
+import io.dunlin.cluster.state.Command.MoveToToken;
 import io.dunlin.cluster.state.Command.PlanTasks;
 import io.dunlin.cluster.state.Command.RaiseLevel;
 import io.dunlin.cluster.state.Command.RemoveNetwork;
@@ -202,6 +204,8 @@ public final class Views {
                         : node.id()::equals;
             case AddTemporaryNode(var node) -> affected(state, new AddNode(node.worker(), ""));
             case AddScopedNode add -> affected(state, new AddTemporaryNode(add.node()));
+            case AddStatefulScopedNode add -> affected(state, new AddTemporaryNode(add.node()));
+            case MoveToToken move -> move.node()::equals;
             case SetLevel(var node, int _) -> node::equals;
             case RaiseLevel _ -> _ -> true;
             case RotateToken _ -> {

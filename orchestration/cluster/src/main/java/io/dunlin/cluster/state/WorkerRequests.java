@@ -127,7 +127,7 @@ public final class WorkerRequests {
      * ports, only nodes that have a task in the network need an ingress endpoint.
      */
     private static boolean isOwnIngress(ClusterState state, Attach attach) {
-        if (state.temporaryNodes().contains(attach.node())
+        if (state.onlyAttaches(attach.node())
                 || state.node(attach.node())
                         .filter(node -> node.ingressEndpoint().equals(attach.endpoint()))
                         .isEmpty()) {

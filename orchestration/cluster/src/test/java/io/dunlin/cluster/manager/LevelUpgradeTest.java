@@ -88,8 +88,8 @@ class LevelUpgradeTest {
     }
 
     @Test
-    void aNewSwarmStartsAtTheLevelThatEncrypts() throws IOException {
-        assertThat(first.requireManager().read(ClusterState::level)).isEqualTo(ClusterState.ENCRYPTED_LEVEL);
+    void aNewSwarmStartsAtTheNewestLevel() throws IOException {
+        assertThat(first.requireManager().read(ClusterState::level)).isEqualTo(ClusterState.NEWEST_LEVEL);
     }
 
     @Test
@@ -97,7 +97,7 @@ class LevelUpgradeTest {
         commit(first, new Command.SetLevel(worker.node(), ClusterState.HEARTBEAT_LEVEL));
         Backup current = first.requireManager().backup();
         byte[] state = current.state().toBytes();
-        ByteBuffer.wrap(state).putInt(ClusterState.HEARTBEAT_LEVEL); // Formats 9 and 10 have the same fields.
+        ByteBuffer.wrap(state).putInt(ClusterState.HEARTBEAT_LEVEL); // Later formats add no field to this state.
         var beforeUpgrade = new Backup(current.root().toPem(), current.index(), state);
         assertThat(beforeUpgrade.state().level()).isEqualTo(ClusterState.HEARTBEAT_LEVEL);
 
@@ -107,7 +107,7 @@ class LevelUpgradeTest {
         assertThat(first.requireManager()
                         .<Integer>find(restored ->
                                 Optional.of(restored.level()).filter(level -> level > ClusterState.HEARTBEAT_LEVEL)))
-                .isEqualTo(ClusterState.ENCRYPTED_LEVEL);
+                .isEqualTo(ClusterState.NEWEST_LEVEL);
     }
 
     @Test

@@ -61,10 +61,12 @@ class RpcRolesTest {
             DIAL_BACK anonymous worker manager demoted removed removed-manager
             RELAY_REPLY manager
             LIST_ATTACHABLE worker manager demoted
+            MOVE_TO_TOKEN worker manager demoted
             """;
 
-    /** The errors that an authorized caller gets, because this swarm has no secret and no rotation in progress. */
-    private static final List<String> SERVED = List.of("no task on this node", "does not have the key");
+    /** The errors that an authorized caller gets, because this swarm has no secret, no scoped token and no rotation in progress. */
+    private static final List<String> SERVED =
+            List.of("no task on this node", "does not have the key", "invalid join token");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -146,7 +148,7 @@ class RpcRolesTest {
                         .bool(true)
                         .int64(0);
             case FIND -> out.string("backend").int64(0);
-            case ROOT_KEY -> out.string("backend");
+            case ROOT_KEY, MOVE_TO_TOKEN -> out.string("backend");
             case PING, LIST_ATTACHABLE -> out;
             case DIAL_BACK ->
                 out.string(manager.token(Role.WORKER).format())

@@ -143,10 +143,8 @@ class ScopedTokenRpcTest {
     }
 
     @Test
-    void aTokenAdmitsOnlyTemporaryNodesAndIsNeverStored() throws Exception {
-        assertThatThrownBy(() -> swarm.join(token, "lasting"))
-                .isInstanceOf(RejectedException.class)
-                .hasMessage("a scoped token admits only temporary nodes");
+    void aTokenAdmitsOnlyWorkersAndIsNeverStored() throws Exception {
+        assertThat(swarm.join(token, "lasting").isManager()).isFalse();
         assertAdmitsNobody(generate());
         assertThatThrownBy(() -> join(JoinToken.parse(token.format().replace("-scoped-", "-1-"))))
                 .hasMessageContaining("a valid join token is necessary");
@@ -172,6 +170,24 @@ class ScopedTokenRpcTest {
         KeyPair workers =
                 swarm.join(manager.token(Role.WORKER), "worker").credentials().keys();
         assertThatThrownBy(() -> join(token, workers)).hasMessageContaining("with another token");
+    }
+
+    @Test
+    void aNodeMovesOnlyToAValidTokenAndThenOutlastsItsOldOne() throws Exception {
+        Worker worker = swarm.worker(join(token), "laptop");
+        Worker unscoped = swarm.worker(swarm.join(manager.token(Role.WORKER), "host"), "host");
+        JoinToken next = create("next");
+
+        assertThatThrownBy(() -> worker.moveTo(generate())).hasMessageContaining("has been revoked");
+        assertThatThrownBy(() -> worker.moveTo(manager.token(Role.MANAGER))).isInstanceOf(RejectedException.class);
+        assertThatThrownBy(() -> unscoped.moveTo(next)).hasMessageContaining("has not joined with a scoped token");
+        assertThat(worker.moveTo(next)).isEqualTo("next");
+        assertThat(worker.moveTo(next)).as("a repeated request").isEqualTo("next");
+
+        commit(new Command.RevokeToken("ci"));
+        assertThat(worker.attachableNetworks()).containsExactly("open");
+        commit(new Command.RevokeToken("next"));
+        await(worker.contact()::isRemoved);
     }
 
     @Test

@@ -35,7 +35,7 @@ class EncryptedLevelTest {
 
     private void migrate() {
         commit(new SetLevel("w", ClusterState.ENCRYPTED_LEVEL));
-        assertThat(state.levelToRaise()).hasValue(ClusterState.ENCRYPTED_LEVEL);
+        assertThat(state.levelToRaise()).hasValue(ClusterState.NEWEST_LEVEL);
         commit(MIGRATE);
     }
 

@@ -75,6 +75,12 @@ public final class SwarmJoin {
                 || isUntrusted(failure);
     }
 
+    /** Returns whether a request failed because the managers have removed this node, or do not know it. */
+    public static boolean isRemoval(IOException failure) {
+        return failure instanceof RejectedException rejected
+                && (rejected.code() == RejectionCode.REMOVED || rejected.code() == RejectionCode.UNKNOWN_NODE);
+    }
+
     /** Returns whether an attempt failed because the peer has not proven to be a manager of the token's swarm. */
     public static boolean isUntrusted(IOException failure) {
         return failure instanceof UntrustedPeerException;

@@ -2,9 +2,11 @@ package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.JoinAbortedException;
 import io.dunlin.cluster.manager.Membership;
 import io.dunlin.cluster.manager.Memberships;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.common.host.JdkModule;
@@ -139,9 +141,20 @@ public final class SwarmMembership implements Closeable {
         var _ = JoinToken.parse(token);
     }
 
+    /** Returns whether a well-formed token is a scoped one. */
+    public static boolean isScoped(String token) {
+        return JoinToken.parse(token).isScoped();
+    }
+
     /** Joins a swarm through the first manager that responds. */
     public static SwarmMembership join(Settings settings, String token, List<InetSocketAddress> managers)
             throws IOException {
+        if (!settings.isTemporary() && isScoped(token)) {
+            throw new JoinAbortedException(
+                    "a scoped token admits no node that could run tasks: use it with forward, proxy, connect, the agent,"
+                            + " an Overlay, or SwarmConfig.temporary. Other nodes need the token that"
+                            + " \"swarm join-token worker\" prints");
+        }
         return new SwarmJoin(() -> token).attempt(settings, managers);
     }
 
@@ -338,6 +351,30 @@ public final class SwarmMembership implements Closeable {
     /** Returns why the scope of this node's token does not allow an endpoint, or empty if it does. Waiting does not help. */
     public Optional<String> scopeRefusal(String network, List<String> services, Map<String, String> labels) {
         return view().scope().flatMap(scope -> scope.refusal(network).or(() -> scope.refusal(services, labels)));
+    }
+
+    /** Returns whether this node has joined with a scoped token. */
+    public boolean hasScope() {
+        return membership.assignments().flatMap(each -> each.view().scope()).isPresent();
+    }
+
+    /**
+     * Moves this node to another scoped token, and returns that token's name. Returns empty if the managers cannot decide now,
+     * which this node's health reports separately.
+     *
+     * @throws IOException if they refuse
+     */
+    public Optional<String> moveTo(String token) throws IOException {
+        try {
+            return membership.reachesManagers()
+                    ? Optional.of(membership.moveTo(JoinToken.parse(token)))
+                    : Optional.empty();
+        } catch (RejectedException e) {
+            if (e.code() == RejectionCode.OUTAGE) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /** Returns the labels that this node's scoped token allows, or none if it has no such token. */

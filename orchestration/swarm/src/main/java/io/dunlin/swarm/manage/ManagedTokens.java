@@ -7,6 +7,7 @@ import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NamePatterns;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Scope;
@@ -31,6 +32,7 @@ record ManagedTokens(ClusterMember member, Host host) {
             List<String> networks,
             List<String> services,
             Map<String, String> labels,
+            List<String> endpointNames,
             Instant created,
             Instant expires,
             boolean isSuperseded,
@@ -51,6 +53,7 @@ record ManagedTokens(ClusterMember member, Host host) {
                 token.scope().networks(),
                 token.scope().services(),
                 token.scope().labels(),
+                token.names().all(),
                 Instant.ofEpochMilli(token.createdMillis()),
                 Instant.ofEpochMilli(token.expiresMillis()),
                 token.isSuperseded(),
@@ -100,7 +103,8 @@ record ManagedTokens(ClusterMember member, Host host) {
                 token.hash(),
                 scope,
                 now,
-                now + spec.lifetime().toMillis());
+                now + spec.lifetime().toMillis(),
+                new NamePatterns(spec.endpointNames()));
         Commits.commit(manager, new Command.CreateToken(entry));
         return Commits.readBack(
                 manager,

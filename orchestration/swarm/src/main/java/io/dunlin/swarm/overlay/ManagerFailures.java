@@ -46,6 +46,8 @@ final class ManagerFailures {
         return switch (rejection.reason()) {
             case EXHAUSTED -> new RefusedException(Reason.EXHAUSTED, AddressShortage.describe(rejection.message()));
             case EXISTS, IN_USE -> new RefusedException(Reason.ADDRESS_IN_USE, rejection.message());
+            case NOT_ALLOWED ->
+                new IllegalStateException(rejection.message(), new RejectedException(rejection.message()));
             default -> new IllegalStateException(rejection.message());
         };
     }

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A task's addresses carry at most the task's name and service.
  *   <li>In a network that is not attachable, any other endpoint is reachable but has no identity. It may be a task that the
  *       managers have already given up.
- *   <li>An endpoint of a node with a scoped token has those of its services and labels that are in the scope.
+ *   <li>An endpoint of a node with a scoped token has those of its services and labels that are in the scope. The
+ *       managers vouch for its name if that is among the {@link GrantedNames}.
  *   <li>Any other endpoint has what its node announces, unverified, except for the {@link ReservedNames}.
  * </ol>
  */
@@ -35,13 +36,15 @@ final class NodeGrants {
     private static final int MAX_NAME_LENGTH = 63;
 
     private final NetworkAllocations.Entry source;
+    private final GrantedNames names;
     private final Set<Address> addresses;
     private final String ingressName;
     private final Map<String, Grants.Task> tasksByName = new HashMap<>();
     private final Map<Address, Grants.Task> tasksByAddress = new HashMap<>();
 
-    NodeGrants(NetworkAllocations.Entry source) {
+    NodeGrants(NetworkAllocations.Entry source, GrantedNames names) {
         this.source = source;
+        this.names = names;
         this.addresses = Set.copyOf(source.addresses());
         String full = INGRESS_PREFIX + source.node();
         this.ingressName = full.substring(0, Math.min(full.length(), MAX_NAME_LENGTH));
@@ -51,8 +54,8 @@ final class NodeGrants {
         }
     }
 
-    boolean isOf(NetworkAllocations.Entry entry) {
-        return source.equals(entry);
+    boolean isOf(NetworkAllocations.Entry entry, GrantedNames granted) {
+        return source.equals(entry) && names.equals(granted);
     }
 
     boolean has(Address address) {
@@ -62,6 +65,7 @@ final class NodeGrants {
     /** Returns whether the node has at most gained addresses since an earlier snapshot. */
     boolean retains(NodeGrants earlier) {
         return addresses.containsAll(earlier.addresses)
+                && names.equals(earlier.names)
                 && source.services().equals(earlier.source.services())
                 && source.grants().equals(earlier.source.grants());
     }
@@ -76,7 +80,9 @@ final class NodeGrants {
     boolean mayDefine(String service, ReservedNames reserved) {
         return source.grants()
                 .map(grants -> reserved.allowsService(service)
-                        && grants.scope().stream().allMatch(scope -> scope.allowsService(service)))
+                        && grants.scope()
+                                .map(scope -> scope.allowsService(service))
+                                .orElseGet(() -> !reserved.isOfToken(service)))
                 .orElse(true);
     }
 
@@ -120,13 +126,21 @@ final class NodeGrants {
         var labels = new HashMap<>(announced.labels());
         labels.entrySet().removeIf(label -> !scope.allowsLabel(label.getKey(), label.getValue()));
         List<String> services = filter(announced.services(), scope::allowsService);
-        return Optional.of(new Admission(name, services, labels, Authority.TOKEN, isSigned));
+        Authority authority =
+                name.equals(announced.name()) && isGranted(name, reserved) ? Authority.MANAGERS : Authority.TOKEN;
+        return Optional.of(new Admission(name, services, labels, authority, isSigned));
+    }
+
+    private boolean isGranted(String name, ReservedNames reserved) {
+        return names.patterns().matches(name, reserved.network());
     }
 
     private String permittedName(Admission announced, List<Address> claimed, ReservedNames reserved) {
-        boolean mayChoose =
-                reserved.allowsEndpoint(announced.name()) && !announced.name().equalsIgnoreCase(ingressName);
-        return mayChoose ? announced.name() : unnamed(claimed.getFirst());
+        String name = announced.name();
+        boolean mayChoose = reserved.allowsEndpoint(name)
+                && !name.equalsIgnoreCase(ingressName)
+                && (isGranted(name, reserved) || !names.areTheOnlyOnes() && !reserved.isOfToken(name));
+        return mayChoose ? name : unnamed(claimed.getFirst());
     }
 
     /** Returns the task that may have all of the addresses, preferring the one with the given name, or null. */

@@ -1,6 +1,7 @@
 package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.NetworkAllocations.TaskService;
+import io.dunlin.cluster.state.NamePatterns;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -12,14 +13,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The names in one network that belong to the swarm's tasks. All are in lower case.
+ * The names in one network that belong to the swarm's tasks and scoped tokens. All are in lower case.
  *
  * @param services the services that only tasks may back, unless a scoped token names them
  * @param global those of them whose tasks have no slot
  * @param aliases the aliases of those services
+ * @param ofTokens the endpoint names that scoped tokens reserve
  */
 record ReservedNames(
-        String network, boolean isAttachable, Set<String> services, Set<String> global, Set<String> aliases) {
+        String network,
+        boolean isAttachable,
+        Set<String> services,
+        Set<String> global,
+        Set<String> aliases,
+        NamePatterns ofTokens) {
     private static final String TASKS_PREFIX = "tasks.";
 
     /** The form of a task's name: service, slot unless the service is global, and short ID. */
@@ -35,26 +42,34 @@ record ReservedNames(
 
     /** @param aliases the aliases of all of the network's services, by the service's name in lower case */
     static ReservedNames ofAttachable(
-            String network, Collection<TaskService> services, Map<String, List<String>> aliases) {
+            String network,
+            Collection<TaskService> services,
+            Map<String, List<String>> aliases,
+            NamePatterns ofTokens) {
         Set<String> names = lowerCase(services.stream().map(TaskService::name));
         return new ReservedNames(
                 lowerCase(network),
                 true,
                 names,
                 lowerCase(services.stream().filter(TaskService::isGlobal).map(TaskService::name)),
-                lowerCase(names.stream().flatMap(name -> aliases.getOrDefault(name, List.of()).stream())));
+                lowerCase(names.stream().flatMap(name -> aliases.getOrDefault(name, List.of()).stream())),
+                ofTokens);
     }
 
     /** Returns the names of a network that is not attachable, in which nodes choose no names. */
     static ReservedNames ofClosed(Set<String> services) {
-        return new ReservedNames("", false, services, Set.of(), Set.of());
+        return new ReservedNames("", false, services, Set.of(), Set.of(), NamePatterns.NONE);
     }
 
     boolean isReserved(String service) {
         return services.contains(lowerCase(service));
     }
 
-    /** Returns whether an endpoint may have the name. It may be that of a service, which takes precedence in DNS. */
+    boolean isOfToken(String name) {
+        return ofTokens.matches(name, network);
+    }
+
+    /** Returns whether an endpoint may have the name, as far as tasks are concerned. It may be that of a service, which takes precedence in DNS. */
     boolean allowsEndpoint(String name) {
         String lower = lowerCase(name);
         String plain =

@@ -2,6 +2,8 @@ package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.NetworkAllocations;
+import io.dunlin.cluster.manager.NetworkAllocations.Reservation;
+import io.dunlin.cluster.state.NamePatterns;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -132,7 +134,9 @@ final class SwarmAllocations implements Allocations {
 
     private static ReservedNames reserved(NetworkEntry network, NetworkAllocations allocations, Services services) {
         if (network.isAttachable()) {
-            return ReservedNames.ofAttachable(network.name(), allocations.taskServices(), services.aliases);
+            NamePatterns ofTokens =
+                    NamePatterns.unionOf(allocations.reservations().stream().map(Reservation::names));
+            return ReservedNames.ofAttachable(network.name(), allocations.taskServices(), services.aliases, ofTokens);
         }
         // With grants, nothing depends on the services, so a new one causes no check of all endpoints.
         boolean hasGrants =
@@ -142,9 +146,11 @@ final class SwarmAllocations implements Allocations {
 
     private static Map<String, NodeGrants> index(NetworkAllocations allocations, Map<String, NodeGrants> before) {
         var nodes = new HashMap<String, NodeGrants>();
+        Map<String, GrantedNames> granted = GrantedNames.byNode(allocations.reservations());
         for (NetworkAllocations.Entry entry : allocations.entries()) {
+            GrantedNames names = granted.getOrDefault(entry.node(), GrantedNames.NONE);
             NodeGrants known = before.get(entry.node());
-            nodes.put(entry.node(), known != null && known.isOf(entry) ? known : new NodeGrants(entry));
+            nodes.put(entry.node(), known != null && known.isOf(entry, names) ? known : new NodeGrants(entry, names));
         }
         return nodes;
     }

@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Provides the gossip configuration of a swarm node. The managers supply the gossip key and act as seeds. The key is
@@ -49,14 +51,24 @@ public final class SwarmGossip implements AutoCloseable {
                 .label(assignments.view().swarm())
                 .listen(new HostPort(isLocal ? advertise : dataPath, GossipConfig.DEFAULT_PORT).toString())
                 .encrypted(keys.ring())
-                .seeds(membership.managers().stream()
-                        .map(InetSocketAddress::getHostString)
-                        // A worker can share its address with a manager, which then has the default port.
-                        .filter(host -> !isManager || !host.equals(advertise))
-                        .limit(GossipConfig.MAX_SEEDS)
-                        .map(host -> new HostPort(host, GossipConfig.DEFAULT_PORT))
-                        .toList());
+                .seeds(seeds(isManager, advertise));
         return isLocal ? config : config.advertise(advertise);
+    }
+
+    private List<HostPort> seeds(boolean isManager, String advertise) {
+        Stream<HostPort> managers = membership.managers().stream()
+                .map(InetSocketAddress::getHostString)
+                // A worker can share its address with a manager, which then has the default port.
+                .filter(host -> !isManager || !host.equals(advertise))
+                .map(host -> new HostPort(host, GossipConfig.DEFAULT_PORT));
+        // A member's address is more likely to be outdated, so it is used only if it may be needed.
+        Stream<HostPort> others = membership.rememberedMembers().stream()
+                .filter(_ -> !isManager && !membership.reachesManagers())
+                .map(member -> new HostPort(member.getHostString(), member.getPort()));
+        return Stream.concat(managers, others)
+                .distinct()
+                .limit(GossipConfig.MAX_SEEDS)
+                .toList();
     }
 
     private static boolean isLocalAddress(String address) throws IOException {

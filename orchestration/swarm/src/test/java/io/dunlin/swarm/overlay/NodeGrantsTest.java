@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.cluster.manager.Grants;
 import io.dunlin.cluster.manager.NetworkAllocations.Entry;
 import io.dunlin.cluster.manager.NetworkAllocations.TaskService;
+import io.dunlin.cluster.state.NamePatterns;
 import io.dunlin.cluster.state.Scope;
 import io.dunlin.ipam.Address;
 import io.dunlin.node.managers.Admission;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,14 +38,15 @@ class NodeGrantsTest {
                     new TaskService("api", false),
                     new TaskService("agent", true),
                     new TaskService(LONG, false)),
-            Map.of("web", List.of("www"), "manual", List.of("legacy")));
+            Map.of("web", List.of("www"), "manual", List.of("legacy")),
+            NamePatterns.NONE);
 
     private static NodeGrants node(Optional<Scope> scope) {
         List<Grants.Task> tasks = List.of(
                 new Grants.Task("web.1.aaaaaa", "web", List.of(WEB), List.of()),
                 new Grants.Task("api.1.bbbbbb", "api", List.of(), List.of()));
         var grants = new Grants(scope.isEmpty() ? tasks : List.of(), List.of(INGRESS), scope);
-        return new NodeGrants(new Entry("n", OWN, List.of(), Optional.of(grants)));
+        return new NodeGrants(new Entry("n", OWN, List.of(), Optional.of(grants)), GrantedNames.NONE);
     }
 
     private static Admission admit(Address address, String name, String service, ReservedNames reserved) {
@@ -69,7 +72,7 @@ class NodeGrantsTest {
 
     @Test
     void withManagersOfTheLastReleaseOnlyTheirServicesAreCheckedAndNothingIsVerified() {
-        var node = new NodeGrants(new Entry("n", OWN, List.of("Web"), Optional.empty()));
+        var node = new NodeGrants(new Entry("n", OWN, List.of("Web"), Optional.empty()), GrantedNames.NONE);
         var announced = Admission.announced("any", List.of("web", "API", "unmanaged"), Map.of("k", "v"));
 
         assertThat(node.admit(List.of(FREE), announced, ReservedNames.ofClosed(Set.of("web", "api")), true))
@@ -103,6 +106,36 @@ class NodeGrantsTest {
         assertThat(ATTACHABLE.allowsService("web.1." + id)).isFalse();
         assertThat(ATTACHABLE.allowsService("agent." + id + "." + id)).isFalse();
         assertThat(ATTACHABLE.allowsService("manual.1." + id)).isTrue();
+    }
+
+    @Test
+    void aNameThatATokenReservesBelongsOnlyToTheNodesThatItIsGrantedTo() {
+        var names = new NamePatterns(List.of("kv-*", "db"));
+        var reserved = ReservedNames.ofAttachable("Backend", List.of(), Map.of(), names);
+        var scope = Optional.of(new Scope(List.of("backend"), List.of(), new TreeMap<>()));
+        var entry = new Entry("n", OWN, List.of(), Optional.of(new Grants(List.of(), List.of(), scope)));
+        BiFunction<NodeGrants, String, String> admit =
+                (node, name) -> node.admit(List.of(WEB), Admission.announced(name, List.of(), Map.of()), reserved, true)
+                        .map(admitted -> admitted.name() + " " + admitted.authority())
+                        .orElseThrow();
+        var holder = new NodeGrants(entry, new GrantedNames(names, true));
+        var borrower = new NodeGrants(entry, new GrantedNames(names, false));
+        var client = new NodeGrants(entry, GrantedNames.NONE);
+        var worker = new NodeGrants(
+                new Entry("n", OWN, List.of(), Optional.of(new Grants(List.of(), List.of(), Optional.empty()))),
+                GrantedNames.NONE);
+
+        for (String name : List.of("kv-0", "KV-", "db", "db.backend")) {
+            assertThat(admit.apply(holder, name)).isEqualTo(name + " MANAGERS");
+            assertThat(admit.apply(borrower, name)).isEqualTo(name + " MANAGERS");
+            assertThat(admit.apply(client, name)).isEqualTo("unnamed-10-0-0-3 TOKEN");
+            assertThat(admit.apply(worker, name)).isEqualTo("unnamed-10-0-0-3 NODE");
+            assertThat(worker.mayDefine(name, reserved)).isFalse();
+        }
+        assertThat(admit.apply(holder, "db2")).isEqualTo("unnamed-10-0-0-3 TOKEN");
+        assertThat(admit.apply(borrower, "db2")).isEqualTo("db2 TOKEN");
+        assertThat(admit.apply(client, "db2")).isEqualTo("db2 TOKEN");
+        assertThat(worker.mayDefine("db2", reserved)).isTrue();
     }
 
     @Test
