@@ -312,13 +312,15 @@ public final class OverlayNetwork implements AutoCloseable {
                         && remote instanceof InetSocketAddress there
                         && !here.isUnresolved()
                         && !there.isUnresolved()
-                ? node.flowTable.backendOf(
-                        node.services.table().getAcquire(),
-                        vni().value(),
-                        IpAddress.of(here.getAddress()),
-                        here.getPort(),
-                        IpAddress.of(there.getAddress()),
-                        there.getPort())
+                ? node.serviceFlows
+                        .flows()
+                        .backendOf(
+                                node.serviceFlows.table().getAcquire(),
+                                vni().value(),
+                                IpAddress.of(here.getAddress()),
+                                here.getPort(),
+                                IpAddress.of(there.getAddress()),
+                                there.getPort())
                 : null;
         return backend == null ? caller(remote) : caller(backend.toInetAddress());
     }

@@ -3,6 +3,7 @@ package io.dunlin.overlay;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.dunlin.node.Caller;
 import io.dunlin.node.LinkOptions;
@@ -164,6 +165,26 @@ class VerifiedServerTest {
     }
 
     @Test
+    void aServerWhoseTokenHasEndedDoesNotWaitToDeliverItsData() throws IOException {
+        try (Overlay shop =
+                        program("shop", 3).token(token("shop", spec -> spec)).start();
+                Overlay server = program("kv-0", 2)
+                        .token(serverToken("server"))
+                        .state(directory.resolve("kv-0"))
+                        .start();
+                ServerSocket listener = server.serverSocketFactory().createServerSocket(PORT);
+                Socket _ = shop.socketFactory().createSocket("kv-0", PORT);
+                Socket accepted = listener.accept()) {
+            swarm.revokeToken("server");
+            await(() -> !server.health().isLive()
+                    && shop.network().caller(server.address()).isEmpty());
+            accepted.getOutputStream().write(7);
+
+            assertThatNoException().isThrownBy(server::close);
+        }
+    }
+
+    @Test
     void aServerWithStateRestartsWithoutAManager() throws IOException {
         Overlay.Builder builder =
                 program("kv-0", 2).token(serverToken("server")).service("kv").state(directory.resolve("kv-0"));
@@ -193,10 +214,12 @@ class VerifiedServerTest {
         Overlay.Builder builder = program("kv-0", 2).service("kv").state(directory.resolve("kv-0"));
         builder.token(serverToken("first")).start().close();
 
-        try (Overlay _ = builder.token(serverToken("second")).start()) {
+        try (Overlay server = builder.token(serverToken("second")).start()) {
             await(() -> nodesOf("second").contains("kv-0"));
+            swarm.revokeToken("second");
+            await(() -> !server.health().isLive());
+            assertThat(server.health().toString()).contains("Start its program again with a valid token");
         }
-        swarm.revokeToken("second");
 
         try (Overlay _ = builder.token(serverToken("third")).start()) {
             assertThat(nodesOf("third")).containsExactly("kv-0");

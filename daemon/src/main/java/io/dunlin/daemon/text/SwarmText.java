@@ -81,13 +81,15 @@ public final class SwarmText {
     }
 
     public static List<String> tokens(TokensReply reply) {
-        var table = new Table("ID", "NAME", "NETWORKS", "SERVICES", "LABELS", "NODES", "EXPIRES", "STATUS");
+        var table = new Table(
+                "ID", "NAME", "NETWORKS", "SERVICES", "ENDPOINT NAMES", "LABELS", "NODES", "EXPIRES", "STATUS");
         for (TokensReply.Token token : reply.tokens()) {
             table.row(
                     token.id(),
                     token.name(),
                     String.join(",", token.networks()),
                     String.join(",", token.services()),
+                    String.join(",", token.endpointNames()),
                     String.join(",", labels(token)),
                     String.valueOf(token.nodes().size()),
                     token.expires(),

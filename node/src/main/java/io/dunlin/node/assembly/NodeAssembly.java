@@ -150,7 +150,7 @@ public final class NodeAssembly {
     public final NodeNetworks networks;
     public final PeerStatuses peerStatuses;
     public final PathStatuses pathStatuses;
-    public final FlowTable flowTable;
+    public final ServiceFlows serviceFlows;
     public final FlowReports flows;
     public final HiddenHosts hiddenHosts;
     public final NodeExplainAdapter explainer;
@@ -256,7 +256,7 @@ public final class NodeAssembly {
             this.names = names;
             this.hasOtherNetworks = names::hasOtherNetworks;
             shutdown.add(Component.NAMES, names::close);
-            this.flowTable = new FlowTable(config.maxFlows(), entropy);
+            var flowTable = new FlowTable(config.maxFlows(), entropy);
             CoreLimits.watch(flowTable, config.maxFlows(), limits);
             this.resources = new SharedResources(bufferBudget, HostCapacity.read(), limits);
             this.clients = new ExternalClients(entropy.nextLong(), names.workloads());
@@ -264,6 +264,7 @@ public final class NodeAssembly {
             var recent = new RecentFlows();
             var shared = new ServiceFlows(
                     flowTable, services.table(), services.served(), clients, services.isolation(), guards, recent);
+            this.serviceFlows = shared;
 
             // The packet path and the edge.
             var prober = new PathProber(env, this::dataPathPort, standIns);
@@ -304,7 +305,8 @@ public final class NodeAssembly {
             multicast.deleteAbandonedDevices();
             this.isolated = new IsolatedEndpoints(lock, services.isolation(), names);
             var hosts = new SocketHosts(nanoClock, entropy, bufferBudget, env.supervisor());
-            this.sockets = new NodeSockets(name, hosts, table::getAcquire, options);
+            this.sockets = new NodeSockets(
+                    name, hosts, table::getAcquire, () -> managers != null && managers.isOutForGood(), options);
             flowTable.keepWhileOpen(sockets.open());
             var health = new HealthChecks(
                     lock,

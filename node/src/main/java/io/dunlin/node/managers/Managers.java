@@ -40,6 +40,11 @@ public interface Managers {
     /** Returns whether a node has been removed from the swarm, and so must not receive new keys. */
     boolean isRemoved(String node);
 
+    /** Returns whether this node has been removed, and will not join again. Does not block. */
+    default boolean isOutForGood() {
+        return false;
+    }
+
     /** Returns whether the node with this name is a manager. Does not block. */
     default boolean isManager(String node) {
         return false;

@@ -84,8 +84,8 @@ final class Attachment implements Closeable {
                     throw new BadInput(e);
                 }
                 if (hasManagers && SwarmCluster.isRejection(e)) {
-                    throw new JoinRefusedException(
-                            OneLine.of(e), e); // The node has been removed, or may not have this endpoint.
+                    // The node has been removed, or may not have this endpoint.
+                    throw new JoinRefusedException(OneLine.of(e), e);
                 }
                 progress.retryAfter(OneLine.of(e));
             }
@@ -117,7 +117,10 @@ final class Attachment implements Closeable {
                 .findAny();
         if (namesake.isPresent()) {
             throw new IOException("the name \"" + wanted.name() + "\" is in use by an endpoint on node "
-                    + namesake.get().node() + ": stop it, or choose another name");
+                    + namesake.get().node()
+                    + (hasManagers && wanted.service() == null && !isPlain(namesake.get())
+                            ? ", which is a service's backend: choose another name"
+                            : ": stop it, or choose another name"));
         }
         EndpointSpec spec = new EndpointSpec(
                         wanted.name(),
@@ -138,11 +141,13 @@ final class Attachment implements Closeable {
 
     /** In a swarm, a backend takes its name from an endpoint that is none. */
     private boolean yieldsTo(PeerEndpoint peer, EndpointSpec wanted) {
-        return hasManagers
-                && wanted.service() != null
-                && network.caller(peer.addresses().getFirst().toInetAddress())
-                        .filter(caller -> caller.services().isEmpty())
-                        .isPresent();
+        return hasManagers && wanted.service() != null && isPlain(peer);
+    }
+
+    private boolean isPlain(PeerEndpoint peer) {
+        return network.caller(peer.addresses().getFirst().toInetAddress())
+                .map(caller -> caller.services().isEmpty())
+                .orElse(true);
     }
 
     /** Backends of one service may share a name, which happens if their nodes have copies of one configuration file. */

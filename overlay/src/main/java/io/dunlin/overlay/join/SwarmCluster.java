@@ -12,15 +12,12 @@ import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.settings.Settings;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.overlay.secrets.FollowedToken;
-import io.dunlin.overlay.secrets.TokenRenewal;
 import io.dunlin.overlay.seeds.Underlay;
 import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinRefusedException;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.Progress;
-import io.dunlin.overlay.settings.Secret;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmJoin;
@@ -54,14 +51,11 @@ public final class SwarmCluster implements Cluster {
     private final Optional<Settings> file;
     private final Progress progress;
     private final Resources resources;
+    private final NodeToken token;
 
     private volatile @Nullable SwarmMembership membership;
     private volatile @Nullable SwarmAgent agent;
-
-    // Confined to the starting thread.
-    private String joinedWith = "";
-    private Optional<FollowedToken> token = Optional.empty();
-    private int rejections;
+    private int rejections; // confined to the starting thread
 
     SwarmCluster(JoinSettings settings, Progress progress, Resources resources) {
         this.settings = settings;
@@ -69,6 +63,7 @@ public final class SwarmCluster implements Cluster {
         this.file = settings.file().map(ConfiguredNode::node);
         this.progress = progress;
         this.resources = resources;
+        this.token = new NodeToken(settings, progress);
     }
 
     @Override
@@ -132,8 +127,7 @@ public final class SwarmCluster implements Cluster {
             try {
                 resumed.findManagers(resolve(managers));
             } catch (IOException e) {
-                if (SwarmJoin.isRemoval(e)
-                        && givenToken().filter(SwarmMembership::isScoped).isPresent()) {
+                if (SwarmJoin.isRemoval(e) && token.isScoped()) {
                     LOG.warn("joining the swarm anew: {}", OneLine.of(e));
                     resumed.leave(true);
                     resumed.deleteKeyRing();
@@ -149,26 +143,8 @@ public final class SwarmCluster implements Cluster {
         return Optional.of(resumed);
     }
 
-    /** A member with a state directory can start without its token, so one that cannot be read is only reported. */
-    private Optional<String> givenToken() {
-        try {
-            return settings.token().map(Secret::read);
-        } catch (BadInput e) {
-            LOG.warn("{}", e.getMessage());
-            return Optional.empty();
-        }
-    }
-
     private SwarmMembership join() throws IOException, InterruptedException {
-        Secret<String> secret = settings.token().orElseThrow();
-        String first = secret.read();
-        joinedWith = first;
-        // A member with a state directory never needs a worker or manager token again.
-        Optional<FollowedToken> followed = secret.file()
-                .filter(_ -> directory.isEmpty() || SwarmMembership.isScoped(first))
-                .map(path -> new FollowedToken(path, first, progress::announce));
-        token = followed;
-        var join = new SwarmJoin(() -> followed.map(FollowedToken::current).orElse(first));
+        var join = new SwarmJoin(token.readForJoin());
         List<HostPort> managers = settings.join(SwarmConfig.MANAGER_PORT);
         if (managers.isEmpty()) {
             throw new BadInput("joining a swarm needs the address of a manager: add "
@@ -250,36 +226,7 @@ public final class SwarmCluster implements Cluster {
 
     @Override
     public void followSecret(OverlayNode node) throws IOException {
-        // The token may have been replaced while this node was not running.
-        boolean mustPresent = joinedWith.isEmpty() && membership().hasScope();
-        String given = mustPresent ? givenToken().orElse("") : joinedWith;
-        Optional<FollowedToken> followed = mustPresent
-                ? settings.token().flatMap(Secret::file).map(path -> new FollowedToken(path, given, progress::announce))
-                : token;
-        if (followed.isPresent()) {
-            resources.add(followed.get());
-            followed.get().follow(node);
-        }
-        if (followed.isPresent() || mustPresent) {
-            var renewal = new TokenRenewal(
-                    () -> followed.map(FollowedToken::current).orElse(given),
-                    joinedWith,
-                    this::moveTo,
-                    progress::announce);
-            resources.add(renewal);
-            renewal.follow(node);
-        }
-    }
-
-    /** A node with a worker or manager token needs its new token only if it must join again. */
-    private Optional<String> moveTo(String latest) throws IOException {
-        if (!membership().hasScope()) {
-            return Optional.empty();
-        }
-        if (!SwarmMembership.isScoped(latest)) {
-            throw new IOException("a running node can move only from one scoped token to another");
-        }
-        return membership().moveTo(latest);
+        token.follow(node, membership(), resources);
     }
 
     @Override

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -48,14 +49,21 @@ public final class NodeSockets {
     private final String node;
     private final SocketHosts hosts;
     private final Supplier<ForwardingTable> routes;
+    private final BooleanSupplier isOutForGood;
     private final OpenSockets open;
     private final DrainLimit limit;
     private final Duration kernelTimeout;
 
-    public NodeSockets(String node, SocketHosts hosts, Supplier<ForwardingTable> routes, NodeOptions options) {
+    public NodeSockets(
+            String node,
+            SocketHosts hosts,
+            Supplier<ForwardingTable> routes,
+            BooleanSupplier isOutForGood,
+            NodeOptions options) {
         this.node = node;
         this.hosts = hosts;
         this.routes = routes;
+        this.isOutForGood = isOutForGood;
         this.open = new OpenSockets(node);
         this.limit = options.settings().has(NodeSettings.DRAIN_TIMEOUT)
                 ? DrainLimit.NONE.atMost(options.drainTimeout())
@@ -75,6 +83,11 @@ public final class NodeSockets {
     /** Returns whether the data path has a route to an address. Does not block. */
     boolean isRouted(Vni vni, IpAddress address) {
         return routes.get().route(vni.value(), address.high(), address.low()) != null;
+    }
+
+    /** Returns whether a swarm has removed this node for good, so that no peer accepts its packets again. Does not block. */
+    boolean isOutForGood() {
+        return isOutForGood.getAsBoolean();
     }
 
     /** Waits for the endpoints' closed connections to deliver their pending data. No connection is affected. */

@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 
 /**
  * Decides which endpoints have a name that several announce (docs/adr/0140). The holder is the {@linkplain Claim#OLDEST_FIRST
- * oldest}, and in a swarm the oldest backend of a service if there is one (docs/adr/0148). It shares the name with its replicas, which are the backends of any of its services, and with other announcements
- * of its own address. The name does not lead to any other endpoint, and no access rule matches that one by it. Guarded by the
- * node's lock.
+ * oldest}, and in a swarm the oldest backend of a service if there is one (docs/adr/0148). It shares the name with its
+ * replicas, which are the backends of any of its services, and with other announcements of its own address. The name does not
+ * lead to any other endpoint, and no access rule matches that one by it. Guarded by the node's lock.
  */
 public final class NameHolders {
     private static final PrintableLog LOG = PrintableLog.of(NameHolders.class);

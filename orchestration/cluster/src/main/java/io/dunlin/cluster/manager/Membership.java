@@ -170,8 +170,10 @@ public final class Membership implements ClusterMember, Closeable {
                             .orElse("is trying to join again");
         }
         if (isRemoved()) {
-            return "node " + node()
-                    + " was removed from this swarm. Run \"overlay-node swarm leave\" to leave the swarm";
+            return "node " + node() + " was removed from this swarm"
+                    + (worker.hasHadScope()
+                            ? ", with its token or by \"node rm\". Start its program again with a valid token"
+                            : ". Run \"overlay-node swarm leave\" to leave the swarm");
         }
         String managerSetup = managerProblem();
         return managerSetup.isEmpty() ? worker.problem() : managerSetup;

@@ -69,6 +69,7 @@ public final class Worker implements Closeable {
 
     private volatile Optional<Assignments> assignments;
     private volatile Optional<IOException> renewalFailure = Optional.empty();
+    private volatile boolean hasHadScope;
     private final QueryResponder queries;
     // The assignments that were last delivered to the listener, and their version. Confined to the polling thread.
     private Optional<Assignments> delivered = Optional.empty();
@@ -104,6 +105,7 @@ public final class Worker implements Closeable {
         this.incarnation = setup.host().random().nextLong();
         this.startedAt = setup.host().nanoClock().getAsLong();
         this.assignments = assignments;
+        this.hasHadScope = assignments.flatMap(each -> each.view().scope()).isPresent();
         this.session = new Session(
                 () -> credentials.current().subject().node(),
                 credentials::tls,
@@ -238,6 +240,11 @@ public final class Worker implements Closeable {
     /** Returns whether this is a temporary node, which has no files. */
     boolean isTemporary() {
         return files.isInMemory();
+    }
+
+    /** Returns whether this node has a scoped token, or had one until it was removed. */
+    boolean hasHadScope() {
+        return hasHadScope;
     }
 
     /** Returns why this temporary node cannot join again, or empty if it is not out for good. */
@@ -473,6 +480,9 @@ public final class Worker implements Closeable {
         if (delivered.filter(now::isSameAs).isEmpty()) {
             stored.replace(assignments, now);
             assignments = Optional.of(now);
+            if (now.view().scope().isPresent()) {
+                hasHadScope = true;
+            }
             credentials.trust(now.view().roots());
             setup.listener().accept(now);
             delivered = assignments;

@@ -28,8 +28,8 @@ final class Permissions {
     }
 
     /**
-     * Returns the rejection of a command that the sender's scope, or another token's names, do not allow. This is part of the state machine, because
-     * a leader that has just been elected may not know the scope yet when it validates the request.
+     * Returns the rejection of a command that the sender's scope, or another token's names, do not allow. This is part of
+     * the state machine, because a leader that has just been elected may not know the scope yet when it validates the request.
      */
     static Optional<Outcome> checkScope(StateData data, Request request) {
         return data.tokens
@@ -82,6 +82,11 @@ final class Permissions {
             return next.scope()
                     .missing(old.scope())
                     .or(() -> missingName(data, node, next))
+                    // The names would be free for all once the old token is removed.
+                    .or(() -> old.names().all().stream()
+                            .filter(_ -> next.names().isEmpty())
+                            .map("--name "::concat)
+                            .findFirst())
                     .map(option -> Outcome.rejected(
                             Outcome.Reason.NOT_ALLOWED,
                             "token " + next.name() + " cannot replace token " + old.name()

@@ -111,6 +111,16 @@ class NamesLevelTest {
                 .isEqualTo(Permissions.notAManager());
     }
 
+    @Test
+    void aMoveMayNarrowTheNamesButNotDropThem() {
+        join(token("node", List.of("kv"), "kv-*"));
+        swarm.commit(attach("node", "kv-0"));
+
+        assertLacks("--name kv-*", token("without", List.of("kv")));
+        swarm.commit(token("narrow", List.of("kv"), "kv-0"));
+        swarm.commit(new MoveToToken("node", "narrow"));
+    }
+
     private void assertLacks(String option, CreateToken create) {
         swarm.commit(create);
         swarm.assertRejected(new MoveToToken("node", create.token().id()), Reason.NOT_ALLOWED, "without " + option);

@@ -206,6 +206,11 @@ public final class SwarmManagers implements Managers {
     }
 
     @Override
+    public boolean isOutForGood() {
+        return membership.isRemoved();
+    }
+
+    @Override
     public void onMembers(Supplier<List<InetSocketAddress>> members) {
         membership.setDetours(members);
     }
