@@ -179,6 +179,7 @@ class VerifiedServerTest {
             await(() -> !server.health().isLive()
                     && shop.network().caller(server.address()).isEmpty());
             accepted.getOutputStream().write(7);
+            accepted.shutdownOutput();
 
             assertThatNoException().isThrownBy(server::close);
         }
