@@ -128,7 +128,7 @@ public final class SwarmCluster implements Cluster {
                 resumed.findManagers(resolve(managers));
             } catch (IOException e) {
                 if (SwarmJoin.isRemoval(e) && token.isScoped()) {
-                    LOG.warn("joining the swarm anew: {}", OneLine.of(e));
+                    LOG.warn("joining the swarm again, as a new node: {}", OneLine.of(e));
                     resumed.leave(true);
                     resumed.deleteKeyRing();
                     return Optional.empty();
