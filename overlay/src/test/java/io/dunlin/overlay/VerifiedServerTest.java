@@ -3,7 +3,6 @@ package io.dunlin.overlay;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.dunlin.node.Caller;
 import io.dunlin.node.LinkOptions;
@@ -165,7 +164,7 @@ class VerifiedServerTest {
     }
 
     @Test
-    void aServerWhoseTokenHasEndedDoesNotWaitToDeliverItsData() throws IOException {
+    void aServerWhoseTokenHasEndedReportsItsUndeliveredDataWithoutWaiting() throws IOException {
         try (Overlay shop =
                         program("shop", 3).token(token("shop", spec -> spec)).start();
                 Overlay server = program("kv-0", 2)
@@ -181,7 +180,9 @@ class VerifiedServerTest {
             accepted.getOutputStream().write(7);
             accepted.shutdownOutput();
 
-            assertThatNoException().isThrownBy(server::close);
+            assertThatIOException()
+                    .isThrownBy(server::close)
+                    .withMessageContainingAll("1 bytes", "removed from its swarm");
         }
     }
 

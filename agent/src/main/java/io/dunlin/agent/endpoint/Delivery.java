@@ -41,8 +41,8 @@ public record Delivery(Endpoint endpoint) {
         var drain = new Drain(List.of(sockets), limit, stall -> Console.notice("the exit is " + stall));
         drain.awaitClosed();
         drain.undelivered()
-                .ifPresent(data -> Console.warn("gave up delivering " + data + ", because " + limit.reason()
-                        + " (the option wait sets the limit)"));
+                .ifPresent(data -> Console.warn("gave up delivering " + data + ", because "
+                        + drain.reason(" (the option wait sets the limit)")));
         drain.undeliverable().ifPresent(data -> Console.warn("discarded " + data + ", because the peer is gone"));
         drain.resetRemaining();
     }

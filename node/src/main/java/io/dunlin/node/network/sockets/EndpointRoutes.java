@@ -45,10 +45,14 @@ record EndpointRoutes(
     /** A virtual IP has a name instead of a route. */
     @Override
     public boolean isVacant(IpAddress address) {
-        return node.isOutForGood()
-                || network.addresses().admits(address)
-                        && !node.isRouted(network.vni(), address)
-                        && services.zone().flatMap(zone -> zone.nameOf(address)).isEmpty();
+        return network.addresses().admits(address)
+                && !node.isRouted(network.vni(), address)
+                && services.zone().flatMap(zone -> zone.nameOf(address)).isEmpty();
+    }
+
+    @Override
+    public boolean isOutForGood() {
+        return node.isOutForGood();
     }
 
     /** Only this node's workloads can be asked. Any backend may be behind a virtual IP. */

@@ -115,7 +115,7 @@ public final class NodeSockets {
                         "node {}: discarded {}, which a published port's backend has not read in time", node, data));
         hosts.shutDown(hostsOf(endpoints));
         if (lost.isPresent()) {
-            throw new IOException(describe(lost.get()));
+            throw new IOException(describe(programs, lost.get()));
         }
     }
 
@@ -147,12 +147,12 @@ public final class NodeSockets {
         drain.awaitWritten();
         drain.awaitClosed();
         drain.awaitFins();
-        drain.undelivered().ifPresent(data -> LOG.warn("{}", describe(data)));
+        drain.undelivered().ifPresent(data -> LOG.warn("{}", describe(drain, data)));
     }
 
-    private String describe(Drain.Undelivered data) {
-        return "node " + node + ": gave up delivering " + data + ", because " + limit.reason()
-                + ": make the peer read, or set a longer NodeOptions.drainTimeout";
+    private String describe(Drain drain, Drain.Undelivered data) {
+        return "node " + node + ": gave up delivering " + data + ", because "
+                + drain.reason(": make the peer read, or set a longer NodeOptions.drainTimeout");
     }
 
     private static void awaitClosed(Drain programs, Drain ingress) {

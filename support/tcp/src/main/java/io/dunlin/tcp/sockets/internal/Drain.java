@@ -24,7 +24,8 @@ import java.util.function.Predicate;
  *   <li>The connection has been reset: by the peer, or by this node, which has proof that the peer's stack has ended.
  *   <li>The peer is gone: it is silent, and its address is {@linkplain Routes#isVacant vacant}. So is a peer that reads
  *       nothing and belongs to the drained stacks itself, because it ends with them.
- *   <li>The {@link DrainLimit} is reached. Only this counts as {@linkplain #undelivered giving up}.
+ *   <li>The {@link DrainLimit} is reached, or the peer is silent and this node is {@linkplain Routes#isOutForGood out of its
+ *       swarm}. Only these count as {@linkplain #undelivered giving up}, because the peer may be alive.
  * </ol>
  *
  * <p>Each wait covers only the data that exists when it begins, so a busy program cannot prolong it forever. Waits are
@@ -110,6 +111,11 @@ public final class Drain {
                 boolean hasTimedOut = end - acknowledged > 0 && connection.failure() == TcpFailure.TIMED_OUT;
                 return hasTimedOut ? State.STALLED : State.ENDED;
             }
+            if (connection.peerSilenceNanos() >= GRACE_NANOS
+                    && stack.tcpSockets().isOutForGood()) {
+                wasOutForGood = true;
+                return State.STALLED;
+            }
             long stall = elapsed - progressedAt;
             if (isVacant() || limit.limitsStalls() && stall >= GRACE_NANOS && hasDrainedPeer()) {
                 return State.PEER_GONE;
@@ -143,6 +149,7 @@ public final class Drain {
 
     private long lastReading;
     private boolean hasReportedStall;
+    private boolean wasOutForGood;
 
     /**
      * Begins a drain, and with it the total time of its limit.
@@ -154,6 +161,15 @@ public final class Drain {
         this.limit = limit;
         this.onLongStall = onLongStall;
         this.lastReading = readClock();
+    }
+
+    /**
+     * Returns why the {@link #undelivered} data was given up, as a clause.
+     *
+     * @param aboutLimit is appended if the cause is the limit
+     */
+    public String reason(String aboutLimit) {
+        return wasOutForGood ? "this node has been removed from its swarm" : limit.reason() + aboutLimit;
     }
 
     /** Waits for the data of the connections whose output is shut down. */

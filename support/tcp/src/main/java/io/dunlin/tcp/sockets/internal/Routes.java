@@ -32,6 +32,11 @@ public interface Routes {
         return false;
     }
 
+    /** Returns whether this node has been removed from its swarm, so that no other node accepts its packets again. Must not block. */
+    default boolean isOutForGood() {
+        return false;
+    }
+
     /**
      * Returns those of the connections whose peer is known to have closed its stream, although the FIN is still queued behind
      * data in the peer's kernel. Called without holding the socket stack's lock, and may block briefly.

@@ -380,6 +380,11 @@ public final class TcpSockets {
         return routes.isVacant(address);
     }
 
+    /** See {@link Routes#isOutForGood}. */
+    boolean isOutForGood() {
+        return routes.isOutForGood();
+    }
+
     /** Returns whether the connection's output is shut down and the peer has not yet acknowledged the FIN. */
     static boolean isFinUnacknowledged(TcpConnection connection) {
         TcpState state = connection.state();
