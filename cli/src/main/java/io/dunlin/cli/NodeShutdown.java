@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  *   <li>The service manager is told that the node is stopping.
  *   <li>The host's tasks are drained and stopped. With live restore, only SIGINT does this, so that a service manager
  *       can tell a stop from a restart by the signal that it sends.
- *   <li>The node leaves the cluster and closes its sockets.
+ *   <li>The node closes its sockets. It leaves the cluster, unless workloads wait for its restart.
  * </ol>
  */
 final class NodeShutdown {
@@ -70,7 +70,9 @@ final class NodeShutdown {
     }
 
     private void close() throws IOException {
-        if (!keepsTasks) {
+        if (keepsTasks) {
+            host.expectRestart();
+        } else {
             notifier.extendTimeoutDuring(host::stopTasks);
         }
         host.closeKeepingTasks();

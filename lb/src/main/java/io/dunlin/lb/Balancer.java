@@ -209,12 +209,18 @@ public final class Balancer {
         boolean tcp = packet.protocol == IpProtocol.TCP;
         boolean mayStartFlow = !tcp || packet.isInitialSyn(batch.memory());
         key.set(vni, packet.protocol, from.sourceHigh, from.sourceLow, packet.sourcePort);
+        if (isSuspended(vni, true, nowNanos)) {
+            return drop(batch, index, DropReason.SERVICE_UNAVAILABLE);
+        }
         if (!steady.toBackend(batch, index, service, nowNanos)
                 && !findFlow(batch, index, service, mayStartFlow, nowNanos)) {
             if (translateHairpinReply(batch, index, service, vni, nowNanos)) {
                 return rewrite(batch, index, vni, nowNanos);
             }
             key.set(vni, packet.protocol, from.sourceHigh, from.sourceLow, packet.sourcePort);
+            if (isSuspended(vni, true, nowNanos)) {
+                return drop(batch, index, DropReason.SERVICE_UNAVAILABLE);
+            }
             if (!mayStartFlow || !openFlow(batch, index, service, nowNanos)) {
                 DropReason reason = mayStartFlow ? DropReason.SERVICE_UNAVAILABLE : DropReason.SERVICE_NO_FLOW;
                 return tcp ? reset(batch, index, reason) : unreachable(batch, index, nowNanos);
@@ -421,10 +427,7 @@ public final class Balancer {
             return Verdict.PASSED;
         }
         return switch (kind) {
-            case FLOW ->
-                mayBeReply(batch) && translateReply(batch, index, vni, nowNanos)
-                        ? rewrite(batch, index, vni, nowNanos)
-                        : pass(batch, index, vni, nowNanos);
+            case FLOW -> toClient(batch, index, vni, nowNanos);
             case ERROR -> icmpErrors.errorToClient(batch, index, packet, vni) ? Verdict.REWRITTEN : Verdict.PASSED;
             case FRAGMENT ->
                 mayBeFromBackend()
@@ -432,6 +435,32 @@ public final class Balancer {
                         : Verdict.PASSED;
             case OTHER -> pass(batch, index, vni, nowNanos);
         };
+    }
+
+    private Verdict toClient(PacketBatch batch, int index, int vni, long nowNanos) {
+        boolean wasSuspended = isSuspended(vni, false, nowNanos);
+        if (!wasSuspended && mayBeReply(batch) && translateReply(batch, index, vni, nowNanos)) {
+            return rewrite(batch, index, vni, nowNanos);
+        }
+        return wasSuspended || isSuspended(vni, false, nowNanos)
+                ? drop(batch, index, DropReason.SERVICE_UNAVAILABLE)
+                : pass(batch, index, vni, nowNanos);
+    }
+
+    /**
+     * Returns whether the packet's flow is outside the table during a restart. Ask both before a lookup and after it has failed,
+     * because another thread may resume or suspend the flow in between.
+     */
+    private boolean isSuspended(int vni, boolean isFromClient, long nowNanos) {
+        SuspendedFlows suspended = flows.suspended();
+        if (!suspended.isActive(nowNanos)) {
+            return false;
+        }
+        Addresses of = packet.addresses;
+        return suspended.holds(
+                isFromClient
+                        ? key.set(vni, packet.protocol, of.sourceHigh, of.sourceLow, packet.sourcePort)
+                        : key.set(vni, packet.protocol, of.destinationHigh, of.destinationLow, packet.destinationPort));
     }
 
     /**

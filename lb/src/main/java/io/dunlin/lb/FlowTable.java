@@ -1,5 +1,8 @@
 package io.dunlin.lb;
 
+import java.util.function.BiPredicate;
+import java.util.List;
+import io.dunlin.lb.internal.SavedFlow;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
@@ -67,6 +70,8 @@ public final class FlowTable {
 
     /** Whether a flow has ever been created. Until then, packets that are not addressed to a VIP skip the lookup. */
     private volatile boolean isUsed;
+
+    private final SuspendedFlows suspended = new SuspendedFlows(this);
 
     private volatile ClientSockets sockets = (_, _, _, _, _, _) -> false;
 
@@ -186,6 +191,45 @@ public final class FlowTable {
         } finally {
             shard.unlock();
         }
+    }
+
+    /**
+     * Removes the established flows of some clients without resetting them, and drops their packets until the deadline.
+     *
+     * @param isClient selects the clients by VNI and address
+     * @param max the most flows to remove
+     * @hidden
+     */
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
+    public List<SavedFlow> suspend(
+            ServiceTable services, BiPredicate<Integer, IpAddress> isClient, int max, long untilNanos) {
+        return suspended.suspend(services, isClient, max, untilNanos);
+    }
+
+    /**
+     * Takes over the flows that another table has suspended, and drops their packets until they are resumed or the deadline
+     * has passed.
+     *
+     * @hidden
+     */
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
+    public void inherit(List<SavedFlow> saved, long untilNanos) {
+        isUsed = true;
+        suspended.inherit(saved, untilNanos);
+    }
+
+    /**
+     * Resumes the inherited flows whose backends are in the latest service table.
+     *
+     * @hidden
+     */
+    @SuppressWarnings("InvalidBlockTag")
+    public void resume(ServiceTable services, long nowNanos) {
+        suspended.resume(services, nowNanos);
+    }
+
+    SuspendedFlows suspended() {
+        return suspended;
     }
 
     /** Returns the total number of flows, including those that are not yet established. */

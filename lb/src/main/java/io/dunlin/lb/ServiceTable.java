@@ -248,6 +248,20 @@ public final class ServiceTable {
                 .anyMatch(each -> each.flows().get() > 0);
     }
 
+    /**
+     * Returns a backend if this node has flows to it and it is not unhealthy, or else null.
+     *
+     * @hidden
+     */
+    public @Nullable Backend inUse(int vni, String service, String backendNode, String name) {
+        return membersOn(vni, service, backendNode).stream()
+                .filter(each -> each.flows().get() > 0)
+                .map(Member::backend)
+                .filter(each -> each.name().equals(name) && each.state() != Backend.State.UNHEALTHY)
+                .findAny()
+                .orElse(null);
+    }
+
     private List<Member> membersOn(int vni, String service, String backendNode) {
         VirtualService found = services.get(Name.of(vni, service));
         return found == null ? List.of() : found.membersOn(backendNode);

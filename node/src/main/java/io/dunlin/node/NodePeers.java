@@ -135,6 +135,17 @@ public final class NodePeers {
         return member == null ? Map.of() : member.synchronize();
     }
 
+    /**
+     * Makes closing the node the start of a restart, if it has workloads that outlive it. It then stays in the cluster, and their
+     * connections to and from virtual IPs are kept.
+     *
+     * @hidden
+     */
+    @SuppressWarnings("InvalidBlockTag")
+    public void expectRestart() {
+        node.expectRestart();
+    }
+
     /** Returns the failed nodes that may still be alive. Applications cannot call this method. */
     @SuppressWarnings("exports")
     public SignsOfLife signsOfLife() {

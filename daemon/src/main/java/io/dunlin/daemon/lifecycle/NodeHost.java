@@ -325,6 +325,11 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         closeKeepingTasks();
     }
 
+    /** Tells the node that the next daemon takes over its workloads, so that their connections survive. */
+    public void expectRestart() {
+        running().ifPresent(overlay -> overlay.peers().expectRestart());
+    }
+
     /** Stops the node, and leaves its tasks running for the next daemon to adopt (live restore). */
     public void closeKeepingTasks() throws IOException {
         NodeSupervisor current = node;

@@ -251,13 +251,19 @@ final class DerivedState {
         return pending.problems();
     }
 
+    boolean awaitsRestarts() {
+        synchronized (lock) {
+            return parts.services().awaitsRestarts();
+        }
+    }
+
     /** Ends the grace periods of failed nodes that have expired, and returns the time until the next check. */
     Optional<Duration> expireGracePeriods(Predicate<String> mayBeAlive) {
         synchronized (lock) {
             try (var _ = lock.change()) {
                 return shutdown.isClosed()
                         ? Optional.empty()
-                        : parts.services().suspected().check(mayBeAlive);
+                        : parts.services().expire(mayBeAlive);
             }
         }
     }

@@ -192,6 +192,9 @@ public final class NodeAssembly {
     @GuardedBy("lock")
     private final NodeGateway gateway;
 
+    private final OrderlyRestart restart;
+    private volatile boolean expectsRestart;
+
     /** Null until the first subscription, so that a node without listeners loads none of their classes. */
     @GuardedBy("lock")
     private @Nullable ClusterEvents events;
@@ -265,6 +268,8 @@ public final class NodeAssembly {
             var shared = new ServiceFlows(
                     flowTable, services.table(), services.served(), clients, services.isolation(), guards, recent);
             this.serviceFlows = shared;
+            this.restart = new OrderlyRestart(env, shared, flowsFile(config, options));
+            restart.inheritFlows();
 
             // The packet path and the edge.
             var prober = new PathProber(env, this::dataPathPort, standIns);
@@ -448,9 +453,19 @@ public final class NodeAssembly {
             NodeConfig config, NodeOptions options, boolean isInSwarm, Supervisor supervisor) throws IOException {
         GossipConfig gossip = config.gossip();
         String cluster = (isInSwarm ? "swarm/" : "gossip/") + (gossip == null ? "" : gossip.label());
-        Optional<Path> besideState = Optional.ofNullable(config.pools().stateFile())
-                .map(state -> state.resolveSibling(state.getFileName() + ".policies"));
-        return PolicyStore.load(options.policyFile().or(() -> besideState).orElse(null), cluster, supervisor);
+        return PolicyStore.load(policyFile(config, options).orElse(null), cluster, supervisor);
+    }
+
+    private static Optional<Path> policyFile(NodeConfig config, NodeOptions options) {
+        return options.policyFile()
+                .or(() -> Optional.ofNullable(config.pools().stateFile())
+                        .map(state -> state.resolveSibling(state.getFileName() + ".policies")));
+    }
+
+    private static @Nullable Path flowsFile(NodeConfig config, NodeOptions options) {
+        return policyFile(config, options)
+                .map(file -> file.resolveSibling(config.name() + ".flows"))
+                .orElse(null);
     }
 
     private boolean isPublished(int protocol, IpAddress address, int port) {
@@ -678,6 +693,7 @@ public final class NodeAssembly {
     }
 
     private void sweepFlows() {
+        restart.resumeFlows();
         dataPaths.sweep();
     }
 
@@ -705,6 +721,11 @@ public final class NodeAssembly {
         return devices.deleteLeftovers();
     }
 
+    /** Implements {@link io.dunlin.node.NodePeers#expectRestart}. */
+    public void expectRestart() {
+        expectsRestart = true;
+    }
+
     /** Stops the node. The steps that wait for other threads come first, without the lock. Idempotent. */
     public void close() throws IOException {
         try (Closeable _ = this::stop) {
@@ -716,10 +737,15 @@ public final class NodeAssembly {
     }
 
     private void stop() throws IOException {
+        List<Attachment> surviving =
+                networks.endpoints().stream().filter(Attachment::outlivesNode).toList();
+        boolean keepsDevices = surviving.stream().anyMatch(each -> expectsRestart || each.options().isPersistent());
+        if (keepsDevices) {
+            membership.member().ifPresent(member -> restart.announce(member, surviving));
+            restart.leaveFlows(surviving);
+        }
         followedKeys.ifPresent(FollowedKeys::close);
         env.supervisor().close();
-        boolean keepsDevices =
-                networks.endpoints().stream().anyMatch(each -> each.options().isPersistent());
         cluster.stop(keepsDevices);
         policyStore.close();
         if (keepsDevices) {

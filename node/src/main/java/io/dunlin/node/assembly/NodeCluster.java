@@ -294,7 +294,7 @@ final class NodeCluster {
     private void learn(List<ClusterMember.Update> batch, LostPeers lostPeers) {
         derived.learn(batch);
         try {
-            if (batch.stream().anyMatch(NodeCluster::isFailure)) {
+            if (batch.stream().anyMatch(NodeCluster::isFailure) || derived.awaitsRestarts()) {
                 scheduleGraceCheck(Duration.ZERO, lostPeers);
             }
             if (batch.stream().anyMatch(NodeCluster::changesNode)) {
@@ -355,7 +355,7 @@ final class NodeCluster {
      * Stops the background threads. They may be waiting for the node's lock, so the caller must not hold that lock.
      * Idempotent.
      *
-     * @param keepsDevices whether persistent devices outlive the node
+     * @param keepsDevices whether devices outlive the node
      */
     void stop(boolean keepsDevices) {
         prober.stop();

@@ -134,6 +134,13 @@ public record NodeLostPeersAdapter(
         }
     }
 
+    @Override
+    public void awaitRestart(String owner, EndpointRecord endpoint, long failedNanos) {
+        synchronized (lock) {
+            services.suspected().awaitRestart(owner, endpoint, failedNanos);
+        }
+    }
+
     private List<Attachment> endpoints(Vni vni) {
         return networks.find(vni.value())
                 .map(network -> network.state().endpoints())

@@ -79,6 +79,12 @@ public final class GossipedPeers implements RowConsumer {
         void entered(Claim claim);
 
         void left(Claim claim);
+
+        /** Called before {@link #left} if the endpoint is replaced or removed only because its node has restarted. */
+        default void superseded(Claim claim) {}
+
+        /** Called when a node has left the cluster. */
+        default void nodeLeft(String node) {}
     }
 
     /** A node that has announced itself or an endpoint. */
@@ -194,6 +200,7 @@ public final class GossipedPeers implements RowConsumer {
             } else {
                 vteps.forget(row.owner());
                 setVtep(peer, null);
+                watcher.nodeLeft(row.owner());
             }
         }
         afterChange(row.owner(), peer, networkOf(row));
@@ -321,6 +328,10 @@ public final class GossipedPeers implements RowConsumer {
         Claim before = peer.endpoints.replace(key, claim);
         peer.sharedEndpoints += (isShared(claim) ? 1 : 0) - (isShared(before) ? 1 : 0);
         if (peer.vtep != null && before != null) {
+            // Gossip reports the rows of a new run in any order, but before it removes those of the old one.
+            if (Math.max(peer.generation, claim == null ? 0 : claim.generation()) > before.generation()) {
+                watcher.superseded(before);
+            }
             withdraw(before);
         }
         if (peer.vtep != null && claim != null) {

@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The kernel's TCP outlives its node. An endpoint that has it is therefore watched only if its node has withdrawn it and
- * keeps running, and it has {@link #REATTACH_TIME} to return.
+ * keeps running, and it has {@link #REATTACH_TIME} to return. If its node has failed, a refusal has the opposite effect: the host is
+ * up and the node is probably restarting, so a backend keeps its flows for longer.
  *
  * <p>Thread-safe. The checks run on one thread, and block without holding a lock.
  */
@@ -111,6 +112,9 @@ public final class LostPeers {
 
         /** Resets those flows and withdraws the name, without waiting for the grace period. */
         void giveUp(String owner, EndpointRecord endpoint);
+
+        /** Keeps those flows for as long as a restart may take. */
+        void awaitRestart(String owner, EndpointRecord endpoint, long failedNanos);
     }
 
     /** An endpoint that may have ended. The mutable fields are confined to the checks, except for the volatile one. */
@@ -121,6 +125,10 @@ public final class LostPeers {
         final @Nullable InetSocketAddress gossipPort;
         final long sinceNanos;
         volatile boolean isWithdrawn;
+
+        /** Whether this is a backend with the kernel's TCP, whose node has failed. */
+        boolean mayRestart;
+
         long nextDialNanos;
         long aliveUntilNanos;
         boolean isDialed;
@@ -194,7 +202,7 @@ public final class LostPeers {
             return;
         }
         EndpointRecord.decode(row.value())
-                .filter(endpoint -> endpoint.hasUserSpaceTcp() || mayBeDetached)
+                .filter(endpoint -> endpoint.hasUserSpaceTcp() || mayBeDetached || !isWithdrawn && endpoint.role() != null)
                 .ifPresent(endpoint -> {
                     InetSocketAddress port = node.member(row.owner())
                             .filter(node::canDial)
@@ -202,6 +210,7 @@ public final class LostPeers {
                             .orElse(null);
                     var watch = new Watch(row, endpoint, port, nanoClock.getAsLong());
                     watch.isWithdrawn = isWithdrawn;
+                    watch.mayRestart = !isWithdrawn && !endpoint.hasUserSpaceTcp();
                     watches.add(watch);
                 });
     }
@@ -256,6 +265,14 @@ public final class LostPeers {
         var toReset = new ArrayList<Watch>();
         var toDial = new ArrayList<Watch>();
         for (Watch watch : snapshot()) {
+            if (watch.mayRestart) {
+                if (watch.gossipPort == null || !node.isSuspected(watch.owner, watch.endpoint)) {
+                    end(watch);
+                } else if (now - watch.nextDialNanos >= 0 && node.hasFlows(watch.owner, watch.endpoint)) {
+                    toDial.add(watch);
+                }
+                continue;
+            }
             if (!watch.endpoint.hasUserSpaceTcp()) {
                 if (now - watch.sinceNanos < REATTACH_TIME.toNanos()) {
                     continue;
@@ -318,9 +335,16 @@ public final class LostPeers {
                 watch.aliveUntilNanos = now + RETURN_TIME.toNanos();
             }
         }
-        reset(due.stream()
-                .filter(watch -> answers.get(watch.gossipPort) == Answer.REFUSED)
-                .toList());
+        var ended = new ArrayList<Watch>();
+        for (Watch watch : due) {
+            if (answers.get(watch.gossipPort) == Answer.REFUSED && watch.mayRestart) {
+                node.awaitRestart(watch.owner, watch.endpoint, watch.sinceNanos);
+                end(watch);
+            } else if (answers.get(watch.gossipPort) == Answer.REFUSED) {
+                ended.add(watch);
+            }
+        }
+        reset(ended);
     }
 
     /**

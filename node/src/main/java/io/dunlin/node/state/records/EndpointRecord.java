@@ -246,6 +246,11 @@ public record EndpointRecord(
         return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
     }
 
+    /** Returns whether the role is {@link ServiceRole#restarting}. A last resort that drains for another reason has a day. */
+    public boolean isRestarting() {
+        return !hasUserSpaceTcp && role != null && role.readiness().isLastResort() && role.drain().equals(ServiceRole.RESTART_TIME);
+    }
+
     /** Returns all services that the endpoint is a backend of. */
     public List<String> services() {
         return role == null

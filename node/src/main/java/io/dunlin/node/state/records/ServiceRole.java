@@ -25,6 +25,9 @@ public record ServiceRole(
         String service, int weight, Backend.State state, Duration drain, Readiness readiness, boolean isUnready) {
     public static final Duration MAX_DRAIN = Duration.ofDays(1);
 
+    /** How long flows wait for a node to restart, and then for it to adopt its workloads. Managers wait as long. */
+    public static final Duration RESTART_TIME = Duration.ofSeconds(60);
+
     public ServiceRole {
         LegalName.check("service", service);
         Objects.requireNonNull(state);
@@ -74,6 +77,11 @@ public record ServiceRole(
 
     public ServiceRole service(String service) {
         return new ServiceRole(service, weight, state, drain, readiness, isUnready);
+    }
+
+    /** Returns the role that a node announces for a healthy backend before it restarts. */
+    public ServiceRole restarting() {
+        return draining(RESTART_TIME).readiness(readiness.asLastResort());
     }
 
     public ServiceRole draining(Duration time) {

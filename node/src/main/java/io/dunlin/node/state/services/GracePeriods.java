@@ -1,5 +1,6 @@
 package io.dunlin.node.state.services;
 
+import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.state.peers.Claim;
 import java.time.Duration;
@@ -25,6 +26,9 @@ final class GracePeriods {
     /** The retained endpoints that are no longer suspected, and that a rebuild must not revive. */
     private Set<Claim> givenUp = new HashSet<>();
 
+    /** The time before which a suspected endpoint is not given up, because its node is restarting. */
+    private final Map<Claim, Long> awaitedUntil = new HashMap<>();
+
     private Supplier<Duration> length = NodeOptions.DEFAULT::gracePeriod;
     private long checkedAt;
 
@@ -45,6 +49,8 @@ final class GracePeriods {
         checkedAt = isEmpty() ? copy.checkedAt : checkedAt;
         suspected = copy.suspected;
         givenUp = copy.givenUp;
+        copy.awaitedUntil.forEach(awaitedUntil::putIfAbsent);
+        awaitedUntil.keySet().removeIf(claim -> !isSuspected(claim));
     }
 
     void start(Claim retained, long nowNanos) {
@@ -52,6 +58,14 @@ final class GracePeriods {
             checkedAt = nowNanos;
         }
         suspected.computeIfAbsent(retained.owner(), _ -> new HashMap<>()).put(retained, nowNanos);
+        if (retained.endpoint().isRestarting()) {
+            awaitRestart(retained, nowNanos);
+        }
+    }
+
+    /** Keeps a suspected endpoint for as long as a restart may take. */
+    void awaitRestart(Claim claim, long failedNanos) {
+        awaitedUntil.putIfAbsent(claim, failedNanos + ServiceRole.RESTART_TIME.toNanos());
     }
 
     void giveUp(Claim claim) {
@@ -66,6 +80,7 @@ final class GracePeriods {
     }
 
     private void stopTimer(Claim claim) {
+        awaitedUntil.remove(claim);
         suspected.computeIfPresent(claim.owner(), (_, claims) -> {
             claims.remove(claim);
             return claims.isEmpty() ? null : claims;
@@ -103,7 +118,7 @@ final class GracePeriods {
         for (Map<Claim, Long> claims : suspected.values()) {
             claims.replaceAll((claim, since) -> wasPaused || mustKeep.test(claim) ? nowNanos : since);
             claims.forEach((claim, since) -> {
-                if (nowNanos - since >= limit) {
+                if (nowNanos - since >= limit && nowNanos - awaitedUntil.getOrDefault(claim, nowNanos) >= 0) {
                     expired.add(claim);
                 }
             });

@@ -1,5 +1,8 @@
 package io.dunlin.node.state.services;
 
+import java.time.Duration;
+import java.util.function.Predicate;
+import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.gossip.Row;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.NamedEndpoint;
@@ -92,6 +95,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private boolean isInSwarm;
     private final GracePeriods grace = new GracePeriods();
     private final EndpointClaims endpoints = new EndpointClaims(holders, grace);
+    private final RestartingBackends restarting = new RestartingBackends();
     private EndpointAliases endpointAliases = new EndpointAliases();
     private final List<GossipedPeers.EndpointWatcher> ownEndpointWatchers = new ArrayList<>();
     private final Set<NameInNetwork> changedServices = new LinkedHashSet<>();
@@ -482,6 +486,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         holders.update(claim, true);
         definitions.touchRivals(claim.endpoint(), changedServices);
         endpoints.add(claim, nanoClock.getAsLong(), changedServices);
+        restarting.onClaimed(claim, changedServices);
         markChanged(EndpointClaims.nameOf(claim));
     }
 
@@ -492,6 +497,41 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         definitions.touchRivals(claim.endpoint(), changedServices);
         endpoints.leave(claim, changedServices);
         markChanged(EndpointClaims.nameOf(claim));
+    }
+
+    @Override
+    public void superseded(Claim claim) {
+        if (claim.endpoint().hasUserSpaceTcp()) {
+            return;
+        }
+        long until = nanoClock.getAsLong() + ServiceRole.RESTART_TIME.toNanos();
+        for (NameInNetwork service : EndpointClaims.servicesOf(claim)) {
+            Backend inUse = table.getPlain()
+                    .inUse(service.vni().value(), service.lowerCase(), claim.owner(), RowKey.name(claim.key()));
+            if (inUse != null) {
+                restarting.add(service, inUse, until);
+            }
+        }
+    }
+
+    @Override
+    public void nodeLeft(String node) {
+        restarting.onLeft(node, changedServices);
+    }
+
+    /** Returns whether backends wait for their restarted nodes, so that {@link #expire} must be called. */
+    public boolean awaitsRestarts() {
+        return !restarting.isEmpty();
+    }
+
+    /**
+     * Gives up the endpoints and backends whose time is over, and returns the time until the next check, if one is needed.
+     *
+     * @param mayBeAlive selects the nodes that show a sign of life outside the load balancer
+     */
+    public Optional<Duration> expire(Predicate<String> mayBeAlive) {
+        rebuild.guard(() -> restarting.expire(nanoClock.getAsLong(), changedServices));
+        return suspected.check(mayBeAlive).or(() -> Optional.of(GracePeriods.CHECK_INTERVAL).filter(_ -> awaitsRestarts()));
     }
 
     private void setIngress(Claim claim, boolean isPresent) {
@@ -626,6 +666,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             return null;
         }
         ServiceSpec spec = record.spec();
+        List<Backend> backends = endpoints.backendsOf(name, network, readiness);
+        restarting.merge(name, backends, readiness);
         return new Service(
                 name.vni(),
                 spec.name(),
@@ -635,6 +677,6 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
                 spec.strategy(),
                 spec.prefersLocal(),
                 spec.timeouts(),
-                endpoints.backendsOf(name, network, readiness));
+                backends);
     }
 }

@@ -65,6 +65,11 @@ public final class SuspectedEndpoints {
         find(node, endpoint).forEach(onGivenUp);
     }
 
+    /** Keeps an endpoint for as long as a restart may take, because its host is up and its node's process is not. */
+    public void awaitRestart(String node, EndpointRecord endpoint, long failedNanos) {
+        find(node, endpoint).forEach(claim -> grace.awaitRestart(claim, failedNanos));
+    }
+
     public boolean contains(String node, EndpointRecord endpoint) {
         return find(node, endpoint).findAny().isPresent();
     }

@@ -246,6 +246,7 @@ class LostPeersTest {
         final List<Set<IpAddress>> probes = new ArrayList<>();
         Member.State state = Member.State.ALIVE;
         boolean canDial = true;
+        boolean isAwaited;
         boolean hasDescriptors = true;
         boolean isClaimed;
         boolean isLive;
@@ -276,6 +277,11 @@ class LostPeersTest {
         @Override
         public void giveUp(String owner, EndpointRecord endpoint) {
             keepsFlows = false;
+        }
+
+        @Override
+        public void awaitRestart(String owner, EndpointRecord endpoint, long failedNanos) {
+            isAwaited = true;
         }
 
         @Override

@@ -93,6 +93,7 @@ public final class EmbeddedNode implements Closeable {
 
     /** Closes all resources, but leaves the tasks running for the next node on this host to adopt. Idempotent. */
     public void closeWithoutStoppingTasks() throws IOException {
+        node.peers().expectRestart();
         closeAfter(agent::releaseTasks);
     }
 
