@@ -29,6 +29,7 @@ module io.dunlin.node {
             io.dunlin.runners;
     exports io.dunlin.node.managers to
             io.dunlin.daemon,
+            io.dunlin.metrics,
             io.dunlin.overlay,
             io.dunlin.swarm;
     exports io.dunlin.node.packet.policy.matching to

@@ -3,10 +3,9 @@ package io.dunlin.cli;
 import io.dunlin.cli.log.LogFormat;
 import io.dunlin.cli.log.LogLevel;
 import io.dunlin.cli.log.ProgramLog;
-import io.dunlin.common.log.PrintableText;
+import io.dunlin.common.log.LevelListener;
 import java.io.PrintWriter;
 import java.time.InstantSource;
-import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /** The logging options of long-running commands. */
@@ -32,10 +31,8 @@ final class LogOptions {
         ProgramLog.configure(level, format);
     }
 
-    /** Returns a consumer that prints progress messages in the selected log format. */
-    Consumer<String> progressPrinter(PrintWriter out, InstantSource clock) {
-        return format == LogFormat.TEXT
-                ? line -> out.println(PrintableText.of(line))
-                : line -> out.println(format.line(clock.instant(), LogLevel.INFO, line, null));
+    /** Returns a listener that prints a node's events as lines of the log, whatever its level is. */
+    LevelListener progressPrinter(PrintWriter out, InstantSource clock) {
+        return ProgramLog.printer(out, format, clock);
     }
 }

@@ -1,5 +1,7 @@
 package io.dunlin.cli;
 
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.log.LevelListener;
 import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.config.EngineApiSetting;
@@ -86,6 +88,8 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
      * A placeholder for interface addresses during {@code --check}, taken from the RFC 5737 documentation range. The
      * check may run on a host that lacks the configured interface.
      */
+    private static final PrintableLog LOG = PrintableLog.of(RunCommand.class);
+
     private static final IpAddress PLACEHOLDER_ADDRESS = IpAddress.parse("192.0.2.1");
 
     /**
@@ -200,12 +204,16 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
         log.apply();
         // Linking takes a tenth of the start, so another core does it while this thread reads the configuration.
         Thread.ofPlatform().daemon().name("dunlin-native-linker").start(Linux::link);
-        var notifier = SystemdNotifier.of(System.getenv(), this::printNotice);
-        Consumer<String> progress =
-                log.progressPrinter(out(), InstantSource.system()).andThen(notifier::status);
+        Consumer<String> warn = line -> LOG.warn("{}", line);
+        var notifier = SystemdNotifier.of(System.getenv(), warn);
+        LevelListener printer = log.progressPrinter(out(), InstantSource.system());
+        LevelListener progress = (level, line) -> {
+            printer.accept(level, line);
+            notifier.status(line);
+        };
         Runnable reportReady = notifier.readyWithin(READY_TIMEOUT);
         Optional<NodePlan> plan = file(progress).map(Supplier::get);
-        plan.ifPresent(each -> each.warnings().forEach(this::printNotice));
+        plan.ifPresent(each -> each.warnings().forEach(warn));
         plan.ifPresent(UnsatisfiableSettings::check);
         checkOptions(plan);
         awaitListeners(plan, progress);
@@ -218,7 +226,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
         NodeHost host = host(plan, progress);
         var ports = new MonitoringPorts(metrics(plan), ui(plan));
         FileWatcher changes = watch && config != null ? new FileWatcher(host.supervisor(), config) : null;
-        var shutdown = new NodeShutdown(host, notifier, progress, this::printNotice);
+        var shutdown = new NodeShutdown(host, notifier, progress, line -> LOG.error("{}", line));
         shutdown.install(liveRestore || plan.filter(NodePlan::hasLiveRestore).isPresent());
         try {
             host.open(ports);
@@ -227,7 +235,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
                     Optional.ofNullable(docker).map(Path::toAbsolutePath).or(() -> plan.flatMap(NodePlan::docker)));
             Optional<NodeSupervisor> node = host.start(plan);
             if (!SighupHandler.install(() -> notifier.reload(() -> host.reload("SIGHUP")))) {
-                out().println(
+                warn.accept(
                                 "cannot install a SIGHUP handler, so SIGHUP will stop the node: use \"overlay-node reload\" to reload the configuration");
             }
             if (changes != null) {
@@ -269,7 +277,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
             }
             shutdown.afterFailedStart();
         } catch (IOException | RuntimeException e) {
-            printNotice("cannot clean up after the failed start: " + OneLine.of(e));
+            LOG.error("cannot clean up after the failed start: {}", OneLine.of(e));
         }
     }
 

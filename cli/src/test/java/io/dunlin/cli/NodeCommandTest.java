@@ -26,7 +26,7 @@ class NodeCommandTest {
     /** Returns a reply with one node of the given role. */
     private static NodesReply reply(String role) {
         return new NodesReply(List.of(new NodesReply.Node(
-                "id", "host2", false, "ready", "active", role, "", "", Map.of(), "", "", "", "", Map.of(), false,
+                "id", "host2", false, "ready", "active", role, "", "", Map.of(), "", "", "", "", "", Map.of(), false,
                 false)));
     }
 

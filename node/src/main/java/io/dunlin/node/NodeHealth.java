@@ -1,5 +1,8 @@
 package io.dunlin.node;
 
+import java.util.function.UnaryOperator;
+import io.dunlin.node.managers.SwarmSummary;
+import io.dunlin.node.managers.SharedProblems;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +24,8 @@ public final class NodeHealth {
 
     private volatile Supplier<Optional<Problem>> blockage = Optional::empty;
 
+    private volatile Supplier<Optional<SwarmSummary>> swarm = Optional::empty;
+
     NodeHealth() {}
 
     /** Sets the check for a problem that keeps the sources from answering, and is therefore the only one reported. */
@@ -33,6 +38,40 @@ public final class NodeHealth {
      * If a {@link ServiceWatcher} is blocking the node, this method waits for a second, and then reports only that.
      */
     public List<Problem> problems() {
+        return collect(source -> source);
+    }
+
+    /**
+     * Like {@link #problems}, without those that a manager can see by itself.
+     *
+     * @hidden
+     */
+    @SuppressWarnings("InvalidBlockTag")
+    public List<Problem> ownProblems() {
+        return collect(source -> source instanceof SharedProblems shared ? shared::own : source);
+    }
+
+    /**
+     * Returns the state of the swarm if this node is a manager. Applications cannot call this method.
+     *
+     * @hidden
+     */
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
+    public Optional<SwarmSummary> swarm() {
+        return swarm.get();
+    }
+
+    /**
+     * Sets the source of {@link #swarm}. Applications cannot call this method.
+     *
+     * @hidden
+     */
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
+    public void summarizeWith(Supplier<Optional<SwarmSummary>> source) {
+        swarm = source;
+    }
+
+    private List<Problem> collect(UnaryOperator<Supplier<List<Problem>>> part) {
         Optional<Problem> blocked = blockage.get();
         if (blocked.isPresent()) {
             return List.of(blocked.get());
@@ -42,7 +81,7 @@ public final class NodeHealth {
         // If several sources report the same problem, prefer the source added last: it belongs to a higher layer and
         // has more detail.
         for (Supplier<List<Problem>> source : List.copyOf(sources).reversed()) {
-            for (Problem problem : query(source)) {
+            for (Problem problem : query(part.apply(source))) {
                 if (seen.add(List.of(problem.kind(), problem.subject()))) {
                     problems.add(problem);
                 }

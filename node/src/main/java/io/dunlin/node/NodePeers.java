@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.node.managers.HealthTable;
 import io.dunlin.node.assembly.NodeAssembly;
 import io.dunlin.node.managers.PeerListener;
 import io.dunlin.node.managers.SignsOfLife;
@@ -144,6 +145,16 @@ public final class NodePeers {
     @SuppressWarnings("InvalidBlockTag")
     public void expectRestart() {
         node.expectRestart();
+    }
+
+    /**
+     * Returns the table of the nodes' problems, or empty without gossip. Applications cannot call this method.
+     *
+     * @hidden
+     */
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
+    public Optional<HealthTable> healthTable() {
+        return membership.member().map(HealthTable::new);
     }
 
     /** Returns the failed nodes that may still be alive. Applications cannot call this method. */

@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import java.util.List;
 /**
  * A current health problem on a node or in its cluster. A node is healthy if it has {@linkplain NodeHealth#problems()
  * no problems}.
@@ -47,4 +48,12 @@ public record Problem(String kind, String subject, String detail) {
      * itself. The failure of another node never has this kind.
      */
     public static final String FATAL = "fatal";
+
+    /**
+     * All kinds of this version.
+     *
+     * @since 0.9.0
+     */
+    public static final List<String> KINDS =
+            List.of(NODE, MANAGER, QUORUM, SERVICE, UPDATE, WAITING, SECURITY, LIMIT, ERROR, FATAL);
 }

@@ -1,5 +1,7 @@
 package io.dunlin.metrics;
 
+import java.util.LinkedHashMap;
+import io.dunlin.node.Problem;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
@@ -41,6 +43,7 @@ final class NodeMeters {
                     networks(),
                     services(),
                     PolicyMeters.all(),
+                    SwarmMeters.all(),
                     keys())
             .flatMap(List::stream)
             .toList();
@@ -77,9 +80,8 @@ final class NodeMeters {
                         "dunlin_problems",
                         "",
                         "Problems in the node's health report; 0 means healthy. \"overlay-node status\" lists them.",
-                        NONE,
-                        (snapshot, series) ->
-                                series.add(snapshot.node().health().problems().size())),
+                        List.of("kind"),
+                        NodeMeters::problems),
                 Meter.counter(
                         "dunlin_failures",
                         "",
@@ -88,6 +90,13 @@ final class NodeMeters {
                         (snapshot, series) -> series.add(snapshot.stats().errors().values().stream()
                                 .mapToLong(Long::longValue)
                                 .sum())));
+    }
+
+    private static void problems(NodeSnapshot snapshot, Meter.Series series) {
+        var counts = new LinkedHashMap<String, Long>();
+        Problem.KINDS.forEach(kind -> counts.put(kind, 0L));
+        snapshot.node().health().problems().forEach(problem -> counts.merge(problem.kind(), 1L, Long::sum));
+        counts.forEach((kind, count) -> series.add(count.longValue(), kind));
     }
 
     private static List<Meter<NodeSnapshot>> tcpMemory() {

@@ -1,5 +1,6 @@
 package io.dunlin.metrics;
 
+import io.dunlin.node.managers.SwarmSummary;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.KeysStatus;
 import io.dunlin.node.NodeStats;
@@ -32,6 +33,7 @@ record NodeSnapshot(
         List<Network> networks,
         Optional<KeysStatus> keys,
         PoolsStatus pools,
+        Optional<SwarmSummary> swarm,
         long nowMillis) {
     /**
      * The snapshot of one network.
@@ -85,6 +87,7 @@ record NodeSnapshot(
                 node.networks().stream().map(Network::of).toList(),
                 node.keys(),
                 node.pools(),
+                node.health().swarm(),
                 nowMillis);
     }
 }

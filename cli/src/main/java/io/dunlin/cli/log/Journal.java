@@ -8,13 +8,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Supports logging to the systemd journal through standard error. The journal reads the priority of each line from a
+ * Supports logging to the systemd journal through standard output and error. The journal reads the priority of each line from a
  * numeric prefix (sd-daemon(3)).
  */
 final class Journal {
+    private static final Path STANDARD_OUTPUT = Path.of("/proc/self/fd/1");
     private static final Path STANDARD_ERROR = Path.of("/proc/self/fd/2");
 
     private Journal() {}
+
+    static boolean isStandardOutput() {
+        return isJournalStream(System.getenv("JOURNAL_STREAM"), STANDARD_OUTPUT);
+    }
 
     /** Returns whether standard error is connected to the journal. */
     static boolean isStandardError() {

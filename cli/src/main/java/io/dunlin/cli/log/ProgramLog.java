@@ -1,5 +1,8 @@
 package io.dunlin.cli.log;
 
+import java.time.InstantSource;
+import java.io.PrintWriter;
+import io.dunlin.common.log.LevelListener;
 import java.util.List;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Formatter;
@@ -36,6 +39,16 @@ public final class ProgramLog {
         DUNLIN.setLevel(level.level());
         boolean isForDebugging = level == LogLevel.DEBUG || level == LogLevel.TRACE;
         MICRORAFT.setLevel(isForDebugging ? level.level() : Level.SEVERE);
+    }
+
+    /** Returns a listener that prints lines in the log's format on standard output. */
+    public static LevelListener printer(PrintWriter out, LogFormat format, InstantSource clock) {
+        boolean isForJournal = Journal.isStandardOutput();
+        return (given, message) -> {
+            LogLevel level = LogLevel.valueOf(given.name());
+            String line = format.line(clock.instant(), level, message, null);
+            out.println(isForJournal ? Journal.lines(level, line) : line);
+        };
     }
 
     /**

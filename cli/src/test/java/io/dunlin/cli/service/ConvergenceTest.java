@@ -31,6 +31,7 @@ class ConvergenceTest {
                 "image",
                 List.of("box"),
                 0,
+                0,
                 desired,
                 List.of(),
                 waitsFor,
@@ -46,7 +47,7 @@ class ConvergenceTest {
     }
 
     private static Task task(String id, String state, int failures) {
-        return new Task(id, "web.1", "web", "n", "box", state, 0, "", 1, "", failures, null, true, null);
+        return new Task(id, "web.1", "web", "n", "box", state, 0, "", 1, "", failures, null, true, false, null);
     }
 
     private Verdict at(int seconds, Task... tasks) {
@@ -102,7 +103,7 @@ class ConvergenceTest {
     void aTaskThatHasFailedWithoutAnExitCodeIsNotRunning() {
         convergence = new Convergence(Goal.UPDATE, service());
         var dead = new Task(
-                "a", "web.1", "web", "n", "box", "complete", 0, "no such image", 1, "", 1, null, true, "failed");
+                "a", "web.1", "web", "n", "box", "complete", 0, "no such image", 1, "", 1, null, true, false, "failed");
         assertThat(at(0, dead)).isEqualTo(new Failed("task web.1 has failed and is not restarted: no such image"));
     }
 

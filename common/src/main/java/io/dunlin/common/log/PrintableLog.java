@@ -64,17 +64,17 @@ public final class PrintableLog {
 
     /** Reports a bug to a listener. */
     public void error(Consumer<String> listener, String line) {
-        report(listener, line, this::error);
+        report(listener, Level.ERROR, line, this::error);
     }
 
     /** Reports a problem to a listener. */
     public void warn(Consumer<String> listener, String line) {
-        report(listener, line, this::warn);
+        report(listener, Level.WARN, line, this::warn);
     }
 
     /** Reports a normal change to a listener. */
     public void info(Consumer<String> listener, String line) {
-        report(listener, line, listener instanceof DefaultListener own && own.isQuiet() ? this::debug : this::info);
+        report(listener, Level.INFO, line, listener instanceof DefaultListener own && own.isQuiet() ? this::debug : this::info);
     }
 
     private void write(Level level, String message, @Nullable Object[] values) {
@@ -92,9 +92,11 @@ public final class PrintableLog {
         }
     }
 
-    private static void report(Consumer<String> listener, String line, BiConsumer<String, String> level) {
+    private static void report(Consumer<String> listener, Level level, String line, BiConsumer<String, String> logger) {
         if (listener instanceof DefaultListener(String prefix, var _)) {
-            level.accept("{}", prefix + line);
+            logger.accept("{}", prefix + line);
+        } else if (listener instanceof LevelListener withLevels) {
+            withLevels.accept(level, line);
         } else {
             listener.accept(line);
         }

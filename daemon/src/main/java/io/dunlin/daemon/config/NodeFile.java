@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import java.util.stream.Stream;
 import io.dunlin.common.text.Excerpt;
 import io.dunlin.common.text.GoDuration;
 import io.dunlin.common.text.Utf8Text;
@@ -213,7 +214,7 @@ public final class NodeFile {
                 control,
                 associations,
                 networks,
-                files.warnings(),
+                Stream.concat(files.warnings().stream(), networks.stream().flatMap(each -> ServiceTypos.warnings(each).stream())).toList(),
                 docker);
     }
 

@@ -1,5 +1,8 @@
 package io.dunlin.daemon.handlers;
 
+import java.util.stream.Collectors;
+import java.util.Set;
+import io.dunlin.swarm.SwarmMember;
 import io.dunlin.daemon.api.reply.TasksReply;
 import io.dunlin.daemon.api.request.ServiceRequests.ListTasks;
 import io.dunlin.swarm.Swarm;
@@ -10,9 +13,13 @@ import java.util.function.Supplier;
 record TaskHandler(Supplier<Swarm> swarm) {
     TasksReply list(ListTasks request) throws IOException {
         Swarm manager = swarm.get();
+        Set<String> down = manager.members().stream()
+                .filter(node -> !node.isUp())
+                .map(SwarmMember::id)
+                .collect(Collectors.toSet());
         return new TasksReply(
                 manager.tasks(request.network(), request.service()).stream()
-                        .map(TasksReply.Task::of)
+                        .map(task -> TasksReply.Task.of(task, down.contains(task.nodeId())))
                         .toList(),
                 manager.service(request.network(), request.service()).waitsFor(),
                 manager.taskHistory(request.network(), request.service()).stream()

@@ -66,7 +66,7 @@ final class PendingNetworks implements AutoCloseable {
             var _ = networks.change(desired -> services.withServices(desired.with(network)));
             return true;
         } catch (RejectedStateException e) {
-            log.accept("network " + network.name() + " waits: " + e.getMessage());
+            LOG.warn(log, "network " + network.name() + " waits: " + e.getMessage());
             return false;
         }
     }

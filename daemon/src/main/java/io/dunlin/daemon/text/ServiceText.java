@@ -20,9 +20,32 @@ public final class ServiceText {
         return service.network() + "/" + service.name() + ": "
                 + (service.vips().isEmpty() ? service.mode() : String.join(", ", service.vips())) + ", "
                 + (service.ports().isEmpty() ? "all ports" : String.join(", ", service.ports()))
-                + (published.isEmpty() ? "" : ", published " + published) + ", "
-                + (tasks == null ? "" : count(tasks) + " tasks, " + completed(tasks)) + healthy(service) + " of "
-                + service.backends().size() + " backends healthy";
+                + (published.isEmpty() ? "" : ", published " + published)
+                + (tasks == null || !isCounted(tasks) ? "" : ", " + count(tasks) + " tasks" + notes(tasks) + completed(tasks))
+                + (seesBackends(service) ? ", " + healthy(service) + " of " + service.backends().size() + " backends healthy" : "");
+    }
+
+    /** Returns false on a worker, which knows how many tasks a service should have, but not how many run. */
+    private static boolean isCounted(ServiceTasks tasks) {
+        return tasks.replicas() == null || tasks.replicas() == 0 || tasks.desired() > 0;
+    }
+
+    /** Returns false if the replying node has not joined the service's network. */
+    private static boolean seesBackends(ServicesReply.Service service) {
+        return !service.maker().equals(ServicesReply.SWARM) || !service.nodes().isEmpty() || !service.backends().isEmpty();
+    }
+
+    /** Returns what the counts of tasks hide, in parentheses. */
+    private static String notes(ServiceTasks tasks) {
+        var notes = new ArrayList<String>();
+        ServiceTasks.Update update = tasks.update();
+        if (update != null && update.completed() == null) {
+            notes.add(update.state().replace('_', ' '));
+        }
+        if (tasks.crashLooping() > 0) {
+            notes.add(tasks.crashLooping() + " in a crash loop");
+        }
+        return notes.isEmpty() ? "" : " (" + String.join(", ", notes) + ")";
     }
 
     /** Returns the lines that {@code service inspect} prints. */
@@ -92,11 +115,11 @@ public final class ServiceText {
     }
 
     private static String completed(ServiceTasks tasks) {
-        return tasks.runsToCompletion() ? tasks.completed() + "/" + tasks.desired() + " completed, " : "";
+        return tasks.runsToCompletion() ? ", " + tasks.completed() + "/" + tasks.desired() + " completed" : "";
     }
 
     private static String count(ServiceTasks tasks) {
-        return tasks.running() + "/" + (tasks.replicas() == null ? "every node" : tasks.replicas());
+        return (isCounted(tasks) ? tasks.running() : "?") + "/" + (tasks.replicas() == null ? tasks.desired() : tasks.replicas());
     }
 
     /** Returns the table that {@code service ls} prints on a terminal: Docker's columns, and the networks. */
@@ -110,7 +133,7 @@ public final class ServiceText {
                     Objects.requireNonNullElse(service.id(), ""),
                     service.name(),
                     tasks == null ? "" : tasks.mode(),
-                    tasks == null ? healthy(service) + "/" + service.backends().size() + " backends" : replicas(tasks),
+                    tasks == null ? backends(service) : replicas(tasks),
                     tasks == null ? "" : tasks.runs().stream().findFirst().orElse(""),
                     service.endpoint().format(),
                     networks.isEmpty() ? service.network() : String.join(",", networks));
@@ -118,15 +141,15 @@ public final class ServiceText {
         return table.lines("");
     }
 
+    private static String backends(ServicesReply.Service service) {
+        return seesBackends(service) ? healthy(service) + "/" + service.backends().size() + " backends" : "";
+    }
+
     private static String replicas(ServiceTasks tasks) {
         if (tasks.runsToCompletion()) {
             return tasks.running() + " running, " + tasks.completed() + "/" + tasks.desired() + " completed";
         }
-        ServiceTasks.Update update = tasks.update();
-        return tasks.running() + "/" + tasks.desired()
-                + (update != null && update.completed() == null
-                        ? " (" + update.state().replace('_', ' ') + ")"
-                        : "");
+        return count(tasks) + notes(tasks);
     }
 
     public static long healthy(ServicesReply.Service service) {

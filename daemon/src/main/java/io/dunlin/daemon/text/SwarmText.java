@@ -14,13 +14,13 @@ public final class SwarmText {
     private SwarmText() {}
 
     /** Formats the nodes as a table with the column layout of {@code docker node ls}. The column NOTES is added if a node is
-     * temporary or outbound-only.
+     * temporary or outbound-only, or has reported problems.
      */
     public static List<String> nodes(NodesReply reply) {
-        boolean hasNotes = reply.nodes().stream().anyMatch(node -> !notes(node).isEmpty());
+        boolean hasNotes = reply.nodes().stream().anyMatch(node -> !notes(node, reply).isEmpty());
         var table = hasNotes
-                ? new Table("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS", "NOTES")
-                : new Table("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS");
+                ? new Table("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS", "VERSION", "NOTES")
+                : new Table("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS", "VERSION");
         for (NodesReply.Node node : reply.nodes()) {
             table.row(
                     node.id() + (node.isSelf() ? " *" : ""),
@@ -28,16 +28,27 @@ public final class SwarmText {
                     capitalize(node.status()),
                     capitalize(node.availability()),
                     capitalize(node.managerStatus()),
-                    notes(node));
+                    node.version(),
+                    notes(node, reply));
         }
         return table.lines("");
     }
 
-    private static String notes(NodesReply.Node node) {
+    private static String notes(NodesReply.Node node, NodesReply reply) {
+        var notes = new ArrayList<String>();
         if (node.isTemporary()) {
-            return node.isOutboundOnly() ? "temporary, outbound-only" : "temporary";
+            notes.add("temporary");
         }
-        return node.isOutboundOnly() ? "outbound-only" : "";
+        if (node.isOutboundOnly()) {
+            notes.add("outbound-only");
+        }
+        long problems = Objects.requireNonNullElse(reply.problems(), List.<Problem>of()).stream()
+                .filter(each -> (each.subject() + ": ").startsWith("node " + node.name() + ": "))
+                .count();
+        if (problems > 0 && node.status().equals("ready")) {
+            notes.add(problems == 1 ? "1 problem" : problems + " problems");
+        }
+        return String.join(", ", notes);
     }
 
     private static String capitalize(String word) {
@@ -73,6 +84,9 @@ public final class SwarmText {
         }
         if (!node.os().isEmpty()) {
             lines.add("  platform: " + node.os() + "/" + node.architecture());
+        }
+        if (!node.version().isEmpty()) {
+            lines.add("  version: " + node.version());
         }
         if (!node.engineLabels().isEmpty()) {
             lines.add("  engine labels: " + new TreeMap<>(node.engineLabels()));

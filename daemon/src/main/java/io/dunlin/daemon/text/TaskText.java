@@ -43,8 +43,8 @@ public final class TaskText {
                     (row.isHistory() && task.name().equals(previous) ? " \\_ " : "") + task.name(),
                     task.runs(),
                     task.node(),
-                    (task.hasFailedForGood() ? "failed" : task.state()) + " " + ago(nowMillis - task.sinceMillis()),
-                    row.isHistory() ? "" : task.health(),
+                    state(task, nowMillis),
+                    row.isHistory() || task.nodeDown() ? "" : task.health(),
                     error(task));
             previous = task.name();
         }
@@ -53,6 +53,13 @@ public final class TaskText {
             lines.add(reply.waitsFor());
         }
         return lines;
+    }
+
+    private static String state(TasksReply.Task task, long nowMillis) {
+        if (task.nodeDown()) {
+            return "unknown (node is down)";
+        }
+        return (task.hasFailedForGood() ? "failed" : task.state()) + " " + ago(nowMillis - task.sinceMillis());
     }
 
     private static String error(TasksReply.Task task) {

@@ -1,5 +1,7 @@
 package io.dunlin.node.diagnosis;
 
+import java.util.stream.Collectors;
+import io.dunlin.node.managers.SharedProblems;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.KeysStatus;
 import io.dunlin.node.PeerPath;
@@ -26,7 +28,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /** Reports the health problems that a node can detect locally, whether or not it belongs to a swarm. */
 public record NodeProblems(
@@ -37,12 +38,22 @@ public record NodeProblems(
         PathStatuses paths,
         NodeEncryption encryption,
         int dataPathPort)
-        implements Supplier<List<Problem>> {
+        implements SharedProblems {
     /** The time after which an unfinished key rotation is reported as a problem. A rotation normally takes seconds. */
     private static final Duration ROTATION_OVERDUE = Duration.ofMinutes(1);
 
     @Override
     public List<Problem> get() {
+        return find(false);
+    }
+
+    @Override
+    public List<Problem> own() {
+        return find(true);
+    }
+
+    /** Finds the problems. Every node sees a failed peer, its backends and a stalled key rotation, so those are nobody's own. */
+    private List<Problem> find(boolean isOwn) {
         var problems = new ArrayList<Problem>();
         boolean isOutboundOnly = paths.reachability().state() == Reachability.State.OUTBOUND_ONLY;
         List<PeerStatus> known = peers.all();
@@ -52,6 +63,7 @@ public record NodeProblems(
         Set<String> replaceable = replaceable(all);
         all.stream()
                 .filter(peer -> !isRemoved(peer.name()) && !replaceable.contains(peer.name()))
+                .filter(peer -> !isOwn || peer.state() != PeerStatus.State.FAILED)
                 .forEach(peer -> ofPeer(peer, isOutboundOnly).ifPresent(problems::add));
         if (isOutboundOnly) {
             problems.addAll(ofStaticRemotes("cannot reach this node, which is behind NAT or a firewall: static remotes"
@@ -59,20 +71,22 @@ public record NodeProblems(
         } else if (dataPathPort != env.config().port()) {
             problems.addAll(ofFreePort());
         }
+        // A swarm replaces the backends of any failed node, and that node is a problem already.
+        Set<String> replaced = membership.managers().isEmpty() ? replaceable : failed(all);
         for (AttachedNetwork network : networks.snapshot()) {
             problems.addAll(network.policies().problems());
             problems.addAll(network.catalog().nameProblems());
             remoteWithoutKeys(network).ifPresent(problems::add);
-            network.catalog()
-                    .all()
-                    .forEach(service -> ofService(network, service, replaceable).ifPresent(problems::add));
+            network.catalog().all().stream()
+                    .filter(service -> !isOwn || hasUnhealthyBackendHere(service))
+                    .forEach(service -> ofService(network, service, replaced).ifPresent(problems::add));
         }
         List<String> awaited = membership.waitsFor(encryption::isNeeded);
         if (!awaited.isEmpty()) {
             problems.add(
                     new Problem(Problem.WAITING, "this node", "waiting for " + String.join(", and for ", awaited)));
         }
-        membership.keys().map(ClusterKeys::status).flatMap(this::ofKeys).ifPresent(problems::add);
+        membership.keys().filter(_ -> !isOwn).map(ClusterKeys::status).flatMap(this::ofKeys).ifPresent(problems::add);
         problems.addAll(env.limits().problems());
         env.errors().current().forEach((what, why) -> problems.add(new Problem(Problem.ERROR, what, why)));
         return problems;
@@ -83,9 +97,7 @@ public record NodeProblems(
      * effect of such a failure is a problem: a service without a healthy backend, or this node without any peer.
      */
     private Set<String> replaceable(List<PeerStatus> all) {
-        long failed = all.stream()
-                .filter(peer -> peer.state() == PeerStatus.State.FAILED)
-                .count();
+        int failed = failed(all).size();
         if (failed == 0 || failed == all.size()) {
             return Set.of();
         }
@@ -96,6 +108,18 @@ public record NodeProblems(
                         claim -> isProgram.merge(claim.owner(), claim.endpoint().isMovable(), Boolean::logicalAnd));
         isProgram.values().removeIf(each -> !each);
         return isProgram.keySet();
+    }
+
+    private static Set<String> failed(List<PeerStatus> all) {
+        return all.stream()
+                .filter(peer -> peer.state() == PeerStatus.State.FAILED)
+                .map(PeerStatus::name)
+                .collect(Collectors.toSet());
+    }
+
+    private boolean hasUnhealthyBackendHere(ServiceStatus service) {
+        return service.backends().stream()
+                .anyMatch(backend -> backend.state() == Backend.State.UNHEALTHY && backend.node().equals(env.name()));
     }
 
     /** Gossip keeps listing a node that the swarm has removed as failed for an hour. */

@@ -53,6 +53,14 @@ public interface SwarmService {
     int running();
 
     /**
+     * Returns the number of running tasks that have failed twice in a row, and have not run for a minute since. Only managers
+     * have this information.
+     *
+     * @since 0.9.0
+     */
+    int crashLooping();
+
+    /**
      * Returns why some tasks cannot be scheduled, or an empty string if all can. Only managers have this information.
      */
     String waitsFor();

@@ -88,7 +88,7 @@ public record NetworksReply(
                             network.gateways().stream().map(IpAddress::toString).toList()));
         }
 
-        public static Network of(OverlayNetwork network, DesiredNetwork desired) {
+        public static Network of(OverlayNetwork network, DesiredNetwork desired, int containers) {
             var spec = network.spec();
             return new Network(
                     spec.name(),
@@ -98,7 +98,7 @@ public record NetworksReply(
                     spec.isEncrypted(),
                     spec.isInternal(),
                     network.options().hasMulticast(),
-                    desired.endpoints().size(),
+                    desired.endpoints().size() + containers,
                     desired.origin().equals(Origin.COMMAND) ? "command" : "file",
                     false,
                     network.options().egress().map(EgressRules::of).orElse(null),

@@ -36,6 +36,7 @@ public record NodesReply(
      * @param hostname the name of the node's host, which constraints match
      * @param os the host's operating system, or empty if the node has not reported it
      * @param architecture the host's architecture, or empty if the node has not reported it
+     * @param version the node's version of Dunlin, or empty if the node has not reported it
      * @param engineLabels the labels of the host's container engine
      * @param isTemporary whether the node is removed when its program ends
      * @param isOutboundOnly whether the node cannot be dialed, usually because it is behind NAT
@@ -61,6 +62,9 @@ public record NodesReply(
             @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
             String architecture,
 
+            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+            String version,
+
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> engineLabels,
 
             @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_DEFAULT)
@@ -84,6 +88,7 @@ public record NodesReply(
                     member.hostname(),
                     member.os(),
                     member.architecture(),
+                    member.version(),
                     member.engineLabels(),
                     member.isTemporary(),
                     member.isOutboundOnly());

@@ -1,5 +1,7 @@
 package io.dunlin.daemon.api.reply;
 
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.SwarmService;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param kind {@code program} or {@code image}
  * @param runs the program or image, followed by its arguments
  * @param running the number of running tasks
+ * @param crashLooping the number of those that keep failing soon after their start
  * @param replicas the desired number of tasks, or null for a global service (one task per node)
  * @param waitsFor the reason why fewer tasks are running than desired, or empty if the managers report no reason
  * @param secrets the secrets that the tasks receive, in {@code --secret} syntax
@@ -35,6 +38,7 @@ public record ServiceTasks(
         String kind,
         List<String> runs,
         int running,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_DEFAULT) int crashLooping,
         @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable Integer replicas,
         List<String> constraints,
         String waitsFor,
@@ -105,6 +109,7 @@ public record ServiceTasks(
                 spec.kind(),
                 spec.command(),
                 service.running(),
+                service.crashLooping(),
                 replicas.isOnEveryNode() ? null : replicas.count(),
                 replicas.constraints(),
                 service.waitsFor(),

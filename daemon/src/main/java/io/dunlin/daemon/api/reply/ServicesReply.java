@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The reply that lists the services known to a node.
  *
- * @param services the services, ordered by network and then by name
+ * @param services the services, ordered by name in a swarm, and otherwise by network and then by name
  */
 public record ServicesReply(List<Service> services) {
     /**

@@ -30,6 +30,7 @@ public record TasksReply(List<Task> tasks, String waitsFor, List<Task> history) 
      * @param failures how often the task has failed on its node
      * @param exitCode the exit code of the task's last run, or null if it has not exited
      * @param upToDate whether the task has its service's current specification
+     * @param nodeDown whether the task's node is down, so that the state is only the last one that it has reported
      * @param result {@code complete}, {@code failed} or {@code shutdown}, or null if the task has not finished
      */
     public record Task(
@@ -50,19 +51,22 @@ public record TasksReply(List<Task> tasks, String waitsFor, List<Task> history) 
 
             boolean upToDate,
 
+            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+            boolean nodeDown,
+
             @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable
             String result) {
         /** Describes a current task. One that has failed and is not restarted is complete, and its result is a failure. */
-        public static Task of(SwarmTask task) {
-            return of(task, task.state());
+        public static Task of(SwarmTask task, boolean nodeDown) {
+            return of(task, task.state(), nodeDown && task.result().isEmpty());
         }
 
         /** Describes a task in the history. */
         public static Task ofFinished(SwarmTask task) {
-            return of(task, task.result().orElse(SwarmTask.Result.SHUTDOWN));
+            return of(task, task.result().orElse(SwarmTask.Result.SHUTDOWN), false);
         }
 
-        private static Task of(SwarmTask task, Enum<?> state) {
+        private static Task of(SwarmTask task, Enum<?> state, boolean nodeDown) {
             return new Task(
                     task.id(),
                     task.name(),
@@ -77,6 +81,7 @@ public record TasksReply(List<Task> tasks, String waitsFor, List<Task> history) 
                     task.failures(),
                     task.exitCode().isPresent() ? task.exitCode().getAsInt() : null,
                     task.isUpToDate(),
+                    nodeDown,
                     task.result().map(Task::text).orElse(null));
         }
 

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.handlers.plane;
 
+import java.util.Comparator;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.spec.NetworkJson;
@@ -53,7 +54,11 @@ public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetwork
 
     @Override
     public List<ServicesReply.Service> services() throws IOException {
-        return swarm().services().stream().map(this::describeWithLocalPorts).toList();
+        return swarm().services().stream()
+                .sorted(Comparator.comparing((SwarmService service) -> service.spec().name(), String.CASE_INSENSITIVE_ORDER)
+                        .thenComparing(SwarmService::network))
+                .map(this::describeWithLocalPorts)
+                .toList();
     }
 
     @Override

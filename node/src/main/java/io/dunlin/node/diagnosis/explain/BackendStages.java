@@ -101,6 +101,15 @@ record BackendStages(NodeView node, Flow flow, Reply<BackendAnswer> reply, boole
                 .orElse("SERVICE");
     }
 
+    /** A task in a crash loop listens on no port either. */
+    private String ifExiting() {
+        return flow.backend().services().stream()
+                .findFirst()
+                .map(service -> ". If it is a task that keeps exiting, \"overlay-node service ps " + service
+                        + flow.source().networkOption() + "\" shows why")
+                .orElse("");
+    }
+
     private ServiceRules rules() {
         return node.rules(flow.source().vni());
     }
@@ -122,7 +131,7 @@ record BackendStages(NodeView node, Flow flow, Reply<BackendAnswer> reply, boole
                         Stage.LISTENER,
                         "nothing listens on port " + flow.port() + " of " + backend
                                 + (others.isEmpty() ? "" : ", which listens on " + others),
-                        others.isEmpty() ? bind : "use or forward to one of those ports, or " + bind);
+                        others.isEmpty() ? bind + ifExiting() : "use or forward to one of those ports, or " + bind);
             }
             case UNKNOWN ->
                 report.unchecked(

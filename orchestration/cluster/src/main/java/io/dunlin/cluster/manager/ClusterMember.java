@@ -1,5 +1,7 @@
 package io.dunlin.cluster.manager;
 
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.Command;
@@ -125,6 +127,19 @@ public interface ClusterMember {
      * string if the node is healthy.
      */
     String problem();
+
+    /** Returns why this node cannot write its files, or an empty string if it can. Does not block. */
+    default String storageProblem() {
+        return "";
+    }
+
+    /** Returns {@link #problem} and {@link #storageProblem} together. */
+    default String anyProblem() {
+        return Stream.of(problem(), storageProblem()).filter(each -> !each.isEmpty()).collect(Collectors.joining("; "));
+    }
+
+    /** Finds out whether the node's disk has room for a task, and updates {@link #storageProblem}. */
+    default void checkStorage() {}
 
     /** Returns whether this node can reach a manager. Unlike {@link #problem}, this ignores local faults. */
     boolean reachesManagers();

@@ -191,6 +191,16 @@ public final class Membership implements ClusterMember, Closeable {
     }
 
     @Override
+    public String storageProblem() {
+        return worker.files().problem();
+    }
+
+    @Override
+    public void checkStorage() {
+        worker.files().checkRoom();
+    }
+
+    @Override
     public boolean reachesManagers() {
         return worker.contact().isEstablished();
     }

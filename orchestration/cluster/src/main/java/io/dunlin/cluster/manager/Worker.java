@@ -31,8 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The worker component of a swarm node. Every node runs one, including managers. It polls the managers for its
@@ -279,16 +277,18 @@ public final class Worker implements Closeable {
 
     /**
      * Returns the worker's current errors, or an empty string if it is healthy. The errors cover unreachable managers,
-     * a removed or unknown node, a failed certificate renewal, and failed file writes.
+     * a removed or unknown node, and a failed certificate renewal.
      */
     public String problem() {
         String lost = contact.problem();
         String renewalError = renewalFailure
                 .map(e -> "cannot renew this node's certificate: " + e.getMessage())
                 .orElse("");
-        return Stream.of(lost.isEmpty() ? renewalError : lost, files.problem())
-                .filter(each -> !each.isEmpty())
-                .collect(Collectors.joining("; "));
+        return lost.isEmpty() ? renewalError : lost;
+    }
+
+    WorkerFiles files() {
+        return files;
     }
 
     /**

@@ -29,6 +29,7 @@ final class WorkerFiles implements Closeable {
     /** The files on disk, or null if they exist only in memory. */
     private final @Nullable DiskFiles files;
 
+    private final @Nullable RoomProbe room;
     private final Host host;
 
     // Guarded by this.
@@ -48,6 +49,7 @@ final class WorkerFiles implements Closeable {
     private WorkerFiles(Path directory, @Nullable DiskFiles files, Host host) {
         this.directory = directory;
         this.files = files;
+        this.room = files == null ? null : new RoomProbe(directory, files);
         this.host = host;
     }
 
@@ -167,7 +169,14 @@ final class WorkerFiles implements Closeable {
      * date.
      */
     String problem() {
-        return problem;
+        return problem.isEmpty() && room != null ? room.problem() : problem;
+    }
+
+    /** Makes {@link #problem} cover a disk that has no room, although no write is pending. */
+    void checkRoom() {
+        if (room != null) {
+            room.run();
+        }
     }
 
     @Override

@@ -118,7 +118,7 @@ class WorkerRecoveryTest {
         Membership worker = hosts.resume("w", 2);
         assertThat(endpoints(worker)).isEqualTo(1);
         attach(worker, "in-memory");
-        assertThat(worker.problem()).contains("cannot write " + directory.resolve("w/node/news"));
+        assertThat(worker.storageProblem()).contains("cannot write " + directory.resolve("w/node/news"));
         // Its tasks' failed starts must count, so that they move: only an outage of the managers excuses them.
         await(worker::problem, worker::reachesManagers);
 

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Logs when a node loses contact with the swarm's managers, and when contact is restored. Running workloads are not
- * affected by the outage.
+ * Logs when a node loses contact with the swarm's managers or cannot write its files, and when that is over. Running workloads
+ * are not affected.
  */
 final class ManagerContactMonitor implements AutoCloseable {
     private static final PrintableLog LOG = PrintableLog.of(ManagerContactMonitor.class);
@@ -32,6 +32,7 @@ final class ManagerContactMonitor implements AutoCloseable {
     // The following fields are confined to the loop's thread.
     private int failedPolls;
     private boolean isOwnManager;
+    private boolean hasStorageFailed;
 
     ManagerContactMonitor(Membership membership, Host host, Consumer<String> log) {
         this.membership = membership;
@@ -47,6 +48,21 @@ final class ManagerContactMonitor implements AutoCloseable {
     }
 
     private void poll() {
+        checkStorage();
+        checkContact();
+    }
+
+    private void checkStorage() {
+        String error = membership.storageProblem();
+        if (error.isEmpty() && hasStorageFailed) {
+            LOG.info(log, "this node can write its files again");
+        } else if (!error.isEmpty() && !hasStorageFailed) {
+            LOG.warn(log, "this node gets no new tasks: " + error);
+        }
+        hasStorageFailed = !error.isEmpty();
+    }
+
+    private void checkContact() {
         String error = membership.problem();
         if (error.isEmpty()) {
             boolean wasLogged = failedPolls > TOLERATED_POLLS;

@@ -1,5 +1,12 @@
 package io.dunlin.swarm.assembly;
 
+import java.util.function.Supplier;
+import java.util.Optional;
+import java.util.Map;
+import java.util.Collections;
+import io.dunlin.swarm.health.ProblemReporter;
+import io.dunlin.node.managers.HealthTable;
+import io.dunlin.node.Problem;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.node.OverlayNode;
@@ -23,11 +30,12 @@ import java.util.function.Consumer;
 
 /**
  * Reconciles one running overlay node with the swarm's desired state, and adds every failure to the node's health
- * report. Thread-safe. The agent has three parts:
+ * report. Thread-safe. The agent has four parts:
  * <ul>
  *   <li>{@link NetworkAgent} applies services and published ports.
  *   <li>{@link TaskAgent} runs the tasks that are assigned to this node.
  *   <li>{@link Orchestrator} schedules the tasks of the whole swarm while this node is the leader.
+ *   <li>{@link ProblemReporter} passes the node's problems on to the managers.
  * </ul>
  */
 public final class SwarmAgent implements AutoCloseable {
@@ -36,6 +44,7 @@ public final class SwarmAgent implements AutoCloseable {
     private final NetworkAgent networks;
     private final TaskAgent tasks;
     private final Orchestrator orchestrator;
+    private final Optional<ProblemReporter> reporter;
 
     /**
      * The settings of a swarm agent.
@@ -86,10 +95,16 @@ public final class SwarmAgent implements AutoCloseable {
         var liveness = NodeLiveness.of(membership, host, node);
         this.swarm = new ManagedSwarm(membership, host, node, liveness, tasks::containerHealth);
         this.orchestrator = new Orchestrator(membership, host, node, settings.log());
-        node.health().include(new SwarmProblems(membership, host, liveness));
+        Optional<HealthTable> table = node.peers().healthTable();
+        Supplier<Map<String, List<Problem>>> reports =
+                () -> table.map(HealthTable::others).orElse(Collections.emptySortedMap());
+        node.health().summarizeWith(new SwarmSummaries(membership, swarm, reports, orchestrator::taskFailures));
+        node.health().include(new SwarmProblems(membership, host, liveness, reports));
         node.health().include(() -> FailureLog.asProblems(networks.failures()));
         node.health().include(() -> FailureLog.asProblems(tasks.failures()));
         node.health().include(() -> FailureLog.asProblems(orchestrator.failures()));
+        this.reporter = table.map(each -> new ProblemReporter(host, node.health()::ownProblems, each::announce));
+        reporter.ifPresent(ProblemReporter::start);
     }
 
     /**
@@ -163,6 +178,7 @@ public final class SwarmAgent implements AutoCloseable {
     /** Stops the agent. Tasks that have not been {@linkplain #stopTasks stopped} keep running, and the next agent adopts them. */
     @Override
     public void close() {
+        reporter.ifPresent(ProblemReporter::close);
         swarm.closeWatches();
         orchestrator.close();
         tasks.close();

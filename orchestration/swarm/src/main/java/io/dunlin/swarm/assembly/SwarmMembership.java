@@ -298,7 +298,7 @@ public final class SwarmMembership implements Closeable {
                 view.name(),
                 view.raftId() > 0,
                 managers,
-                membership.problem(),
+                membership.anyProblem(),
                 view.requiresVerified());
     }
 

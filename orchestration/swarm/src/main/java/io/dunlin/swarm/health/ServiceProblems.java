@@ -1,5 +1,7 @@
 package io.dunlin.swarm.health;
 
+import java.util.Comparator;
+import io.dunlin.cluster.state.TaskResult;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -22,8 +24,7 @@ import java.util.stream.Collectors;
 
 /**
  * Reports services whose tasks do not match their desired state. The report is also served on the node's web page, so
- * it must not expose task output. A task's failure message may contain such output, so the report refers to
- * {@code service ps} instead of quoting the message.
+ * it quotes a task's failure only through {@link TaskMessages}.
  */
 final class ServiceProblems {
     /** How long a new task may take to start before it is reported as blocking the rolling update. */
@@ -67,7 +68,7 @@ final class ServiceProblems {
             Optional<String> missing = desired.isJob() ? stalledJob(own, cause) : shortfall(desired, own, down);
             missing.or(() -> crashLoops(own, nowMillis))
                     .ifPresent(text ->
-                            problems.add(new Problem(Problem.SERVICE, subject, text + ": " + cause.orElse(hint))));
+                            problems.add(new Problem(Problem.SERVICE, subject, text + ": " + cause.orElseGet(() -> lastFailure(own) + hint))));
             pause(service, desired, own, cause, nowMillis)
                     .ifPresent(text -> problems.add(new Problem(
                             Problem.UPDATE, subject, "the rolling update is paused, because " + text + ": " + hint)));
@@ -75,9 +76,20 @@ final class ServiceProblems {
         return problems;
     }
 
+    /** Returns the start of a sentence that quotes the latest failure, or an empty string if no task has failed. */
+    private static String lastFailure(List<TaskEntry> tasks) {
+        return tasks.stream()
+                .filter(task -> task.currentResult() == TaskResult.FAILED || task.details().failures() > 0)
+                .max(Comparator.comparingLong(TaskEntry::sinceMillis))
+                .map(task -> "the last failure was \"" + TaskMessages.causeOfFailure(task) + "\"; ")
+                .orElse("");
+    }
+
+    /** A task that has exited with code 0 and is not restarted counts as running. */
     private static Optional<String> shortfall(DesiredTasks desired, List<TaskEntry> tasks, Set<String> down) {
         long running = slots(tasks.stream()
                 .filter(task -> task.isRunning() && !down.contains(task.node()))
+                .filter(task -> task.phase() != TaskPhase.COMPLETE || task.currentResult() == TaskResult.COMPLETE)
                 .toList());
         // Expect at least one task, so that a global service with no eligible node is reported as not running.
         long replicas = desired.isGlobal()

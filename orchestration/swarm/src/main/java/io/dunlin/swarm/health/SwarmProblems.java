@@ -1,5 +1,7 @@
 package io.dunlin.swarm.health;
 
+import java.util.Map;
+import io.dunlin.node.managers.SharedProblems;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
@@ -21,14 +23,25 @@ import java.util.stream.Collectors;
 
 /**
  * Reports the health problems of a swarm from the perspective of one node. A worker checks only its own connectivity to
- * the other nodes; a manager also checks the quorum, all nodes and all services.
+ * the other nodes; a manager also checks the quorum, all nodes and all services, and lists what each node has reported.
+ *
+ * @param reports supplies the problems of the other nodes, by their names in gossip
  */
-public record SwarmProblems(ClusterMember member, Host host, Supplier<NodeLiveness> liveness)
-        implements Supplier<List<Problem>> {
+public record SwarmProblems(ClusterMember member, Host host, Supplier<NodeLiveness> liveness, Supplier<Map<String, List<Problem>>> reports)
+        implements SharedProblems {
     private static final String SELF = "this node";
 
     @Override
     public List<Problem> get() {
+        return find(false);
+    }
+
+    @Override
+    public List<Problem> own() {
+        return find(true);
+    }
+
+    private List<Problem> find(boolean isOwn) {
         if (member.isRemoved() || member.isClone()) {
             return List.of(new Problem(Problem.FATAL, SELF, member.problem())); // All else follows from this.
         }
@@ -37,11 +50,15 @@ public record SwarmProblems(ClusterMember member, Host host, Supplier<NodeLivene
         if (!problem.isEmpty()) {
             problems.add(new Problem(Problem.MANAGER, SELF, problem));
         }
+        String storage = member.storageProblem();
+        if (!storage.isEmpty()) {
+            problems.add(new Problem(Problem.ERROR, "state directory", storage + ". It gets no new tasks"));
+        }
         NodeLiveness peers = liveness.get();
         Optional<? extends ClusterStore> manager = member.manager();
-        if (manager.isPresent()) {
+        if (manager.isPresent() && !isOwn) {
             problems.addAll(managerProblems(manager.get(), peers));
-        } else {
+        } else if (manager.isEmpty()) {
             member.assignments().ifPresent(news -> problems.addAll(workerProblems(news.view(), peers.alive())));
         }
         return List.copyOf(problems);
@@ -71,11 +88,13 @@ public record SwarmProblems(ClusterMember member, Host host, Supplier<NodeLivene
         }
         Collection<String> unreachable = manager.unreachableManagers();
         boolean hasLeader = manager.leader().isPresent();
+        Map<String, List<Problem>> reported = reports.get();
         try {
             return manager.read(state -> {
                 var problems = new ArrayList<>(quorumProblems(state, unreachable, hasLeader));
                 long now = host.clock().millis();
                 problems.addAll(nodeProblems(state, peers, now));
+                problems.addAll(reportedProblems(state, reported));
                 problems.addAll(outdatedManagers(state));
                 problems.addAll(outdatedNodes(state));
                 Set<String> down =
@@ -150,6 +169,19 @@ public record SwarmProblems(ClusterMember member, Host host, Supplier<NodeLivene
                                         Problem.NODE,
                                         "node " + name,
                                         "it is a gossip member, but is unknown to the managers: check \"overlay-node status\" on that host")));
+        return problems;
+    }
+
+    private static List<Problem> reportedProblems(ClusterState state, Map<String, List<Problem>> reported) {
+        var problems = new ArrayList<Problem>();
+        for (NodeEntry node : state.nodes()) {
+            for (Problem problem : reported.getOrDefault(node.name(), List.of())) {
+                problems.add(new Problem(
+                        problem.kind().equals(Problem.FATAL) ? Problem.NODE : problem.kind(), // This node is still alive.
+                        "node " + state.nodeNames().displayName(node) + (problem.subject().equals(SELF) ? "" : ": " + problem.subject()),
+                        problem.detail()));
+            }
+        }
         return problems;
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.swarm.manage;
 
+import java.util.Comparator;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
@@ -83,7 +84,9 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
 
     List<SwarmMember> all() throws IOException {
         ClusterStore manager = member.requireManager();
-        return describeAll(manager, manager.read(state -> List.copyOf(state.nodes())));
+        return describeAll(manager, manager.read(state -> List.copyOf(state.nodes()))).stream()
+                .sorted(Comparator.comparing(SwarmMember::name, String.CASE_INSENSITIVE_ORDER))
+                .toList();
     }
 
     SwarmMember one(String name) throws IOException {

@@ -59,6 +59,7 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
             Optional<TaskSpec> tasks,
             Replicas replicas,
             int running,
+            int crashLooping,
             String waitsFor,
             String error,
             List<Network> networks,
@@ -180,6 +181,7 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
                 stored.tasks(),
                 service.hasTasks() ? stored.replicas() : NO_REPLICAS,
                 summary.running(),
+                summary.crashLooping(),
                 error.orElse(summary.waitsFor()),
                 error.orElse(""),
                 service.attachments().stream()

@@ -100,7 +100,7 @@ public final class ManagedSwarm implements Swarm {
 
     @Override
     public String problem() {
-        return member.problem();
+        return member.anyProblem();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.dunlin.swarm.manage;
 
+import io.dunlin.swarm.tasks.supervisor.CrashLoop;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
@@ -36,9 +37,9 @@ final class TaskSummaries {
     private volatile @Nullable Cached cached;
 
     /** A service's task counts, its pending slots, and the reason why they are pending. */
-    record Summary(int running, TaskCounts counts, List<Integer> pendingSlots, String waitsFor) {
+    record Summary(int running, int crashLooping, TaskCounts counts, List<Integer> pendingSlots, String waitsFor) {
         /** The empty summary, used for services without tasks and for all services on a worker. */
-        static final Summary NONE = new Summary(0, new TaskCounts(0, 0), List.of(), "");
+        static final Summary NONE = new Summary(0, 0, new TaskCounts(0, 0), List.of(), "");
     }
 
     private record Inputs(ClusterState state, long changes, NodeLiveness peers) {}
@@ -97,6 +98,7 @@ final class TaskSummaries {
                         service.id(),
                         new Summary(
                                 (int) running,
+                                (int) tasks.stream().filter(task -> task.isWanted() && CrashLoop.isLooping(task, host.clock().millis())).count(),
                                 TaskCounts.of(state, parsed.get(service), tasks, down),
                                 step.pendingSlots().getOrDefault(service.id(), List.of()),
                                 step.waiting().getOrDefault(service.id(), "")));

@@ -8,6 +8,9 @@ public final class TaskKinds {
     /** The pseudo kind that a node reports before it restarts without stopping its tasks. */
     public static final String RESTARTING = "(restarting)";
 
+    /** The pseudo kind that a node reports while it cannot write its files. */
+    public static final String CANNOT_STORE = "(cannot store)";
+
     private TaskKinds() {}
 
     /** Returns whether a node has announced its shutdown, by reporting neither task kinds nor resources. */

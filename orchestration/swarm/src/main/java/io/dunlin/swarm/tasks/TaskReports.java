@@ -82,6 +82,12 @@ public final class TaskReports implements AutoCloseable {
         return !hasFailed && member.reachesManagers();
     }
 
+    /** Checks whether this node's disk has room for a task. */
+    public boolean canStore() {
+        member.checkStorage();
+        return member.storageProblem().isEmpty();
+    }
+
     /** Returns whether this node's tasks may belong to another process. No report is sent in that case. */
     public boolean mayBeClone() {
         return member.mayBeClone();

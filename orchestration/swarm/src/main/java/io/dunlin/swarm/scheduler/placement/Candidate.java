@@ -99,6 +99,11 @@ public final class Candidate {
         return isShutDown() && node.availability() == Availability.ACTIVE;
     }
 
+    /** Returns whether the node cannot write its files, so that it cannot start a task. */
+    public boolean cannotStore() {
+        return capacity.kinds().contains(TaskKinds.CANNOT_STORE);
+    }
+
     public boolean lacksRunnerFor(String kind) {
         return !capacity.kinds().contains(kind);
     }
@@ -181,6 +186,9 @@ public final class Candidate {
         }
         if (!isAwaited && isAway()) {
             return "restarting";
+        }
+        if (!isAwaited && cannotStore()) {
+            return "unable to write to the state directory";
         }
         boolean isCapacityKnown = !TaskKinds.isShutDown(capacity);
         if (isCapacityKnown && lacksRunnerFor(task.kind())) {

@@ -84,13 +84,16 @@ record TaskInspector(Round round, DesiredTasks desired, UpdatePolicy policy) {
 
     /**
      * Returns whether a task can stay on its node. A lack of capacity evicts no task, and a finished task is never run
-     * again elsewhere. New constraints reach an outdated replica together with the new specification.
+     * again elsewhere. New constraints reach an outdated replica together with the new specification. A full disk evicts only
+     * the tasks that have yet to start, and can do so elsewhere.
      */
     boolean canStay(TaskEntry task) {
         boolean isConstrained = isCurrent(task) || desired.isGlobal();
+        boolean needsRoom = task.phase() != TaskPhase.RUNNING && !desired.isGlobal();
         return isFinished(task)
                 || isReachable(task)
                         && node(task)
+                                .filter(node -> !needsRoom || !node.cannotStore() || isRunOnce(task))
                                 .filter(node -> !node.isDrained() && (!isConstrained || node.meetsConstraints(desired)))
                                 .isPresent();
     }

@@ -152,12 +152,20 @@ public final class TaskAgent implements AutoCloseable {
                 tasks.reconcile(view, view.tasks().get(), view.finishedTasks(), description);
             } else {
                 tasks.reconcile(view, view.tasks().get(), view.finishedTasks(), description);
-                offer(new NodeCapacity(runners.offeredKinds(tasks.kinds()), resources, description), view.isExtended());
+                offer(new NodeCapacity(offeredKinds(), resources, description), view.isExtended());
             }
             failures.clear(RECONCILING);
         } catch (RuntimeException e) {
             failures.raise(RECONCILING, e);
         }
+    }
+
+    private List<String> offeredKinds() {
+        var kinds = new ArrayList<>(runners.offeredKinds(tasks.kinds()));
+        if (!reports.canStore() && !kinds.isEmpty()) {
+            kinds.add(TaskKinds.CANNOT_STORE);
+        }
+        return kinds;
     }
 
     /** Reports a changed capacity. It is repeated for a new node ID, and when a stored swarm begins to keep descriptions. */

@@ -107,6 +107,7 @@ public final class Orchestrator implements AutoCloseable {
     private final Host host;
     private final Consumer<String> log;
     private final LostNodes lost;
+    private final TaskLog taskLog;
     private final FailureLog schedulerErrors;
     private final FailureLog serviceErrors;
     private final LeaderRounds rounds;
@@ -168,6 +169,7 @@ public final class Orchestrator implements AutoCloseable {
         this.schedulerErrors = new FailureLog(log);
         this.serviceErrors = new FailureLog(log);
         this.rounds = new LeaderRounds(member, host);
+        this.taskLog = new TaskLog(log, host.clock().millis());
         this.lost = new LostNodes(member, host, gossipMembers, schedulerErrors, rounds::wake);
         this.expected = new ExpectedNodes(host, member.node(), gossipMembers);
         this.reaper = new TemporaryNodeReaper(host, gossipMembers, mayBeAlive, log);
@@ -198,6 +200,11 @@ public final class Orchestrator implements AutoCloseable {
     public List<String> failures() {
         return Stream.concat(schedulerErrors.all().stream(), serviceErrors.all().stream())
                 .toList();
+    }
+
+    /** Returns how often the tasks of a service have failed while this node was a manager. Thread-safe. */
+    public long taskFailures(String service) {
+        return taskLog.failures(service);
     }
 
     private void runTimedRound() {
@@ -236,7 +243,8 @@ public final class Orchestrator implements AutoCloseable {
             Optional<? extends ClusterStore> manager = member.manager();
             Optional<String> leader = manager.flatMap(ClusterStore::leader);
             boolean isLeading = leader.filter(member.node()::equals).isPresent();
-            Set<String> awaited = leader.isPresent() ? manager.get().read(expected::awaited) : Set.of();
+            Set<String> awaited = leader.isPresent() ? manager.get().read(this::follow) : Set.of();
+            taskLog.flush();
             isActive = isLeading && manager.get().read(state -> state.level() >= ClusterState.MIN_LEVEL);
             if (!isActive) {
                 timers = new TaskTimers(host.nanoClock());
@@ -265,6 +273,12 @@ public final class Orchestrator implements AutoCloseable {
             }
         }
         return true;
+    }
+
+    /** Does what every manager does while it knows a leader, and returns the nodes that are still awaited. */
+    private Set<String> follow(ClusterState state) {
+        taskLog.update(state, lost.current());
+        return expected.awaited(state);
     }
 
     /** Returns the time until the next plan is due, or zero while any other timeout is running. */

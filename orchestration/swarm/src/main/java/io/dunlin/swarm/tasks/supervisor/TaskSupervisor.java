@@ -348,7 +348,7 @@ public final class TaskSupervisor {
 
     /**
      * Decides whether a failure to adopt or start the task counts against it. It does not while the runner or the
-     * managers are unavailable, because an outage would otherwise use up the restart attempts of every task. Nor does
+     * managers are unavailable or the node's disk is full, because an outage would otherwise use up the restart attempts of every task. Nor does
      * it while the task waits for an address, because the quarantine would otherwise pause a rolling update.
      */
     private RunResult classify(String error) throws InterruptedException {
@@ -368,7 +368,7 @@ public final class TaskSupervisor {
             }
         }
         boolean isEarly = environment.now() - createdAt < ADOPTION_GRACE.toNanos();
-        return !reports.areManagersAvailable() || !hasStarted && isEarly
+        return !reports.areManagersAvailable() || !reports.canStore() || !hasStarted && isEarly
                 ? new RunResult.Postponed(error)
                 : new RunResult.NotStarted(error);
     }
