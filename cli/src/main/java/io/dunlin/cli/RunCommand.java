@@ -1,8 +1,8 @@
 package io.dunlin.cli;
 
-import io.dunlin.common.log.PrintableLog;
-import io.dunlin.common.log.LevelListener;
 import io.dunlin.common.host.PrivateFiles;
+import io.dunlin.common.log.LevelListener;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.config.EngineApiSetting;
 import io.dunlin.daemon.config.ListenAddress;
@@ -236,7 +236,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
             Optional<NodeSupervisor> node = host.start(plan);
             if (!SighupHandler.install(() -> notifier.reload(() -> host.reload("SIGHUP")))) {
                 warn.accept(
-                                "cannot install a SIGHUP handler, so SIGHUP will stop the node: use \"overlay-node reload\" to reload the configuration");
+                        "cannot install a SIGHUP handler, so SIGHUP will stop the node: use \"overlay-node reload\" to reload the configuration");
             }
             if (changes != null) {
                 changes.start(() -> host.reload(config + " has changed"));

@@ -463,6 +463,7 @@ final class Protocol {
                 sender.reply(from.as(ping.source()), new Ack(ping.sequence(), digest));
                 if (member != null) {
                     departures.challenge(member);
+                    rejoin.pingedBy(member, from.as(ping.source()).address());
                 }
             }
             case IndirectPing request -> relay.handle(request, from);

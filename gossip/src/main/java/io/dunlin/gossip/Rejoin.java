@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * and with the {@link Seeds} that are not live members. Failed members are retried for three days. Seeds are retried
  * indefinitely, so even partitions that have purged each other's members reconnect through a seed. If no seed is a live
  * member, the seeds may all have been replaced, so the members that failed last are contacted too. An address
- * that has passed to another cluster is forgotten.
+ * that has passed to another cluster is forgotten. A member without seeds that has restarted calls the first member that pings it.
  *
  * <p>The cost is low at any cluster size: each member skips most rounds at random, so the cluster as a whole makes only
  * a few attempts per interval. If a partition has cut off at least half of the members, every member makes an attempt
@@ -52,6 +52,7 @@ final class Rejoin implements Observer {
     private final Map<String, Failed> failed = new LinkedHashMap<>();
     private final Seeds seeds;
     private final ForeignNodes foreignNodes;
+    private boolean isCallingBack;
 
     /** Created in advance, because a method reference that is first evaluated on a full heap can stay unusable. */
     private final Runnable runRoundTask = this::runRound;
@@ -111,6 +112,18 @@ final class Rejoin implements Observer {
             }
         }
         seeds.departed(member);
+    }
+
+    /**
+     * Calls an unknown member that has pinged this one by name, if this one is alone and has no seeds. It has then restarted too
+     * quickly to be declared failed, and its peers would otherwise exchange their state with it only by chance.
+     */
+    void pingedBy(String member, InetSocketAddress address) {
+        boolean isUnknown = table.get(member) == null && table.departures().get(member) == null;
+        if (isUnknown && table.live() == 1 && seeds.isEmpty() && !isCallingBack && !guard.isForeign(address)) {
+            isCallingBack = true;
+            guard.join(address, JoinGuard.Origin.FORMER_MEMBER, _ -> isCallingBack = false);
+        }
     }
 
     private long intervalNanos() {

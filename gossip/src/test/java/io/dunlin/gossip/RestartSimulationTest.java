@@ -78,6 +78,17 @@ class RestartSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5})
+    void aMemberWithoutSeedsFindsItsPeersSoonAfterAQuickRestart(long seed) {
+        SimulatedCluster cluster = start(seed);
+        cluster.pass(SETTLE);
+        cluster.node(0).host.crash();
+        Node restarted = cluster.start(0);
+        cluster.pass(Duration.ofSeconds(5));
+        assertThat(restarted.protocol.table().live()).isEqualTo(MEMBERS);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 2, 3, 4, 5})
     void pausesAndMetadataUpdatesAreNoRestarts(long seed) {
         SimulatedCluster cluster = start(seed);
         var random = new SplittableRandom(seed);

@@ -1,12 +1,12 @@
 package io.dunlin.lb;
 
-import java.util.function.BiPredicate;
-import java.util.List;
 import io.dunlin.lb.internal.SavedFlow;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import java.util.function.IntConsumer;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;

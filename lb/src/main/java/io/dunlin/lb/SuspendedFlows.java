@@ -64,7 +64,8 @@ final class SuspendedFlows {
                 int before = saved.size();
                 for (int record = 0; record < shard.capacity() && saved.size() < max; record++) {
                     SavedFlow flow = read(shard.records(), FlowShard.offset(record), services);
-                    if (flow != null && isClient.test(flow.path().vni(), flow.path().client())) {
+                    if (flow != null
+                            && isClient.test(flow.path().vni(), flow.path().client())) {
                         saved.add(flow);
                         FlowRecord.setState(shard.records(), FlowShard.offset(record), FlowState.CLOSED); // No RST.
                         FlowTable.remove(shard, record, services);
@@ -129,8 +130,8 @@ final class SuspendedFlows {
     /** Returns false if the backend of these flows, which have one path, cannot serve them yet. */
     private boolean restore(List<SavedFlow> group, ServiceTable services, long nowNanos) {
         SavedFlow.Path path = group.getFirst().path();
-        VirtualService service =
-                services.virtualServiceAt(path.vni(), path.vip().high(), path.vip().low());
+        VirtualService service = services.virtualServiceAt(
+                path.vni(), path.vip().high(), path.vip().low());
         if (service == null) {
             return false;
         }
@@ -150,7 +151,16 @@ final class SuspendedFlows {
         try {
             int record = shard.findByService(key, member.serviceId(), flow.vipPort()) != FlowShard.NONE
                     ? FlowShard.NONE
-                    : flows.insert(shard, key, member.serviceId(), flow.vipPort(), member, flow.backendPort(), flow.clientPort(), ticks, services);
+                    : flows.insert(
+                            shard,
+                            key,
+                            member.serviceId(),
+                            flow.vipPort(),
+                            member,
+                            flow.backendPort(),
+                            flow.clientPort(),
+                            ticks,
+                            services);
             if (record != FlowShard.NONE) {
                 FlowRecord.setToClient(shard.records(), FlowShard.offset(record), flow.toClient());
                 FlowRecord.setToBackend(shard.records(), FlowShard.offset(record), flow.toBackend());

@@ -1,8 +1,7 @@
 package io.dunlin.node;
 
-import java.util.function.UnaryOperator;
-import io.dunlin.node.managers.SwarmSummary;
 import io.dunlin.node.managers.SharedProblems;
+import io.dunlin.node.managers.SwarmSummary;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A node's health report, which lists its current problems. The {@code status} command, the web page, the metrics and

@@ -1,7 +1,7 @@
 package io.dunlin.node;
 
-import io.dunlin.node.managers.HealthTable;
 import io.dunlin.node.assembly.NodeAssembly;
+import io.dunlin.node.managers.HealthTable;
 import io.dunlin.node.managers.PeerListener;
 import io.dunlin.node.managers.SignsOfLife;
 import io.dunlin.node.nat.PeerStatuses;

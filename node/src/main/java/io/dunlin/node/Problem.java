@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import java.util.List;
+
 /**
  * A current health problem on a node or in its cluster. A node is healthy if it has {@linkplain NodeHealth#problems()
  * no problems}.

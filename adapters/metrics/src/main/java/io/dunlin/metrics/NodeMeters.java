@@ -1,7 +1,5 @@
 package io.dunlin.metrics;
 
-import java.util.LinkedHashMap;
-import io.dunlin.node.Problem;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
@@ -12,11 +10,13 @@ import io.dunlin.node.KeysStatus;
 import io.dunlin.node.PeerPath;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.Problem;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.vxlan.io.Traffic;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.DropReason;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

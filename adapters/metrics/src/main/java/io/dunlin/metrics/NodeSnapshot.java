@@ -1,6 +1,5 @@
 package io.dunlin.metrics;
 
-import io.dunlin.node.managers.SwarmSummary;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.KeysStatus;
 import io.dunlin.node.NodeStats;
@@ -11,6 +10,7 @@ import io.dunlin.node.PeerStatus;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.Reachability;
 import io.dunlin.node.ServiceStatus;
+import io.dunlin.node.managers.SwarmSummary;
 import io.dunlin.vxlan.io.Traffic;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.dunlin.cli.log;
 
-import java.time.InstantSource;
-import java.io.PrintWriter;
 import io.dunlin.common.log.LevelListener;
+import java.io.PrintWriter;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Formatter;

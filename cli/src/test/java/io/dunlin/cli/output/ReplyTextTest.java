@@ -154,8 +154,8 @@ class ReplyTextTest {
     @ParameterizedTest
     @CsvSource({"-5, 0 s", "59, 59 s", "60, 1 min", "7199, 119 min", "7200, 2 h", "172799, 47 h", "172800, 2 days"})
     void aTasksAgeIsRoundedDownToOneUnit(long seconds, String age) {
-        var task =
-                new TasksReply.Task("id", "web.1", "web", "n", "nginx", "running", 0, "", 1, "", 0, null, true, false, null);
+        var task = new TasksReply.Task(
+                "id", "web.1", "web", "n", "nginx", "running", 0, "", 1, "", 0, null, true, false, null);
         assertThat(TaskText.table(new TasksReply(List.of(task), "", List.of()), seconds * 1000)
                         .getLast())
                 .contains(" running " + age + " ago ");

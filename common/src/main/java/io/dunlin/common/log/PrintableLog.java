@@ -74,7 +74,11 @@ public final class PrintableLog {
 
     /** Reports a normal change to a listener. */
     public void info(Consumer<String> listener, String line) {
-        report(listener, Level.INFO, line, listener instanceof DefaultListener own && own.isQuiet() ? this::debug : this::info);
+        report(
+                listener,
+                Level.INFO,
+                line,
+                listener instanceof DefaultListener own && own.isQuiet() ? this::debug : this::info);
     }
 
     private void write(Level level, String message, @Nullable Object[] values) {

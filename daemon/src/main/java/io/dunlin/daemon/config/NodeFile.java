@@ -1,6 +1,5 @@
 package io.dunlin.daemon.config;
 
-import java.util.stream.Stream;
 import io.dunlin.common.text.Excerpt;
 import io.dunlin.common.text.GoDuration;
 import io.dunlin.common.text.Utf8Text;
@@ -40,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Parses a node's YAML configuration file into a {@link NodePlan}. */
@@ -214,7 +214,10 @@ public final class NodeFile {
                 control,
                 associations,
                 networks,
-                Stream.concat(files.warnings().stream(), networks.stream().flatMap(each -> ServiceTypos.warnings(each).stream())).toList(),
+                Stream.concat(
+                                files.warnings().stream(),
+                                networks.stream().flatMap(each -> ServiceTypos.warnings(each).stream()))
+                        .toList(),
                 docker);
     }
 

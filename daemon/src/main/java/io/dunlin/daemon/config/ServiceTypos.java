@@ -13,14 +13,16 @@ final class ServiceTypos {
     private ServiceTypos() {}
 
     static List<String> warnings(DesiredNetwork network) {
-        List<String> defined = network.services().stream().map(DesiredNetwork.Service::name).toList();
+        List<String> defined =
+                network.services().stream().map(DesiredNetwork.Service::name).toList();
         var warnings = new ArrayList<String>();
         for (DesiredNetwork.Endpoint endpoint : network.endpoints()) {
             String service = endpoint.spec().service();
             if (service != null && defined.stream().noneMatch(service::equalsIgnoreCase)) {
                 Suggestion.of(service, defined)
                         .ifPresent(similar -> warnings.add(endpoint.errorPrefix() + "endpoint \"" + endpoint.name()
-                                + "\" names the service \"" + service + "\", which this file does not define, so it gets neither"
+                                + "\" names the service \"" + service
+                                + "\", which this file does not define, so it gets neither"
                                 + " the calls nor the rules of \"" + similar + "\": did you mean that?"));
             }
         }

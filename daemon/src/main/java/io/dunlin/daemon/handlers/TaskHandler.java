@@ -1,13 +1,13 @@
 package io.dunlin.daemon.handlers;
 
-import java.util.stream.Collectors;
-import java.util.Set;
-import io.dunlin.swarm.SwarmMember;
 import io.dunlin.daemon.api.reply.TasksReply;
 import io.dunlin.daemon.api.request.ServiceRequests.ListTasks;
 import io.dunlin.swarm.Swarm;
+import io.dunlin.swarm.SwarmMember;
 import java.io.IOException;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Handles the control API requests for the tasks of a swarm service. */
 record TaskHandler(Supplier<Swarm> swarm) {

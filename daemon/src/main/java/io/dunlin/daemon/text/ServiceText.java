@@ -21,8 +21,12 @@ public final class ServiceText {
                 + (service.vips().isEmpty() ? service.mode() : String.join(", ", service.vips())) + ", "
                 + (service.ports().isEmpty() ? "all ports" : String.join(", ", service.ports()))
                 + (published.isEmpty() ? "" : ", published " + published)
-                + (tasks == null || !isCounted(tasks) ? "" : ", " + count(tasks) + " tasks" + notes(tasks) + completed(tasks))
-                + (seesBackends(service) ? ", " + healthy(service) + " of " + service.backends().size() + " backends healthy" : "");
+                + (tasks == null || !isCounted(tasks)
+                        ? ""
+                        : ", " + count(tasks) + " tasks" + notes(tasks) + completed(tasks))
+                + (seesBackends(service)
+                        ? ", " + healthy(service) + " of " + service.backends().size() + " backends healthy"
+                        : "");
     }
 
     /** Returns false on a worker, which knows how many tasks a service should have, but not how many run. */
@@ -32,7 +36,9 @@ public final class ServiceText {
 
     /** Returns false if the replying node has not joined the service's network. */
     private static boolean seesBackends(ServicesReply.Service service) {
-        return !service.maker().equals(ServicesReply.SWARM) || !service.nodes().isEmpty() || !service.backends().isEmpty();
+        return !service.maker().equals(ServicesReply.SWARM)
+                || !service.nodes().isEmpty()
+                || !service.backends().isEmpty();
     }
 
     /** Returns what the counts of tasks hide, in parentheses. */
@@ -119,7 +125,8 @@ public final class ServiceText {
     }
 
     private static String count(ServiceTasks tasks) {
-        return (isCounted(tasks) ? tasks.running() : "?") + "/" + (tasks.replicas() == null ? tasks.desired() : tasks.replicas());
+        return (isCounted(tasks) ? tasks.running() : "?") + "/"
+                + (tasks.replicas() == null ? tasks.desired() : tasks.replicas());
     }
 
     /** Returns the table that {@code service ls} prints on a terminal: Docker's columns, and the networks. */
@@ -142,7 +149,9 @@ public final class ServiceText {
     }
 
     private static String backends(ServicesReply.Service service) {
-        return seesBackends(service) ? healthy(service) + "/" + service.backends().size() + " backends" : "";
+        return seesBackends(service)
+                ? healthy(service) + "/" + service.backends().size() + " backends"
+                : "";
     }
 
     private static String replicas(ServiceTasks tasks) {

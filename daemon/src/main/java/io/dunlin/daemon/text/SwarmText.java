@@ -17,7 +17,8 @@ public final class SwarmText {
      * temporary or outbound-only, or has reported problems.
      */
     public static List<String> nodes(NodesReply reply) {
-        boolean hasNotes = reply.nodes().stream().anyMatch(node -> !notes(node, reply).isEmpty());
+        boolean hasNotes =
+                reply.nodes().stream().anyMatch(node -> !notes(node, reply).isEmpty());
         var table = hasNotes
                 ? new Table("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS", "VERSION", "NOTES")
                 : new Table("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS", "VERSION");

@@ -261,9 +261,7 @@ final class DerivedState {
     Optional<Duration> expireGracePeriods(Predicate<String> mayBeAlive) {
         synchronized (lock) {
             try (var _ = lock.change()) {
-                return shutdown.isClosed()
-                        ? Optional.empty()
-                        : parts.services().expire(mayBeAlive);
+                return shutdown.isClosed() ? Optional.empty() : parts.services().expire(mayBeAlive);
             }
         }
     }

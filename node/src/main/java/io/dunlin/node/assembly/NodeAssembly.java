@@ -739,7 +739,8 @@ public final class NodeAssembly {
     private void stop() throws IOException {
         List<Attachment> surviving =
                 networks.endpoints().stream().filter(Attachment::outlivesNode).toList();
-        boolean keepsDevices = surviving.stream().anyMatch(each -> expectsRestart || each.options().isPersistent());
+        boolean keepsDevices = surviving.stream()
+                .anyMatch(each -> expectsRestart || each.options().isPersistent());
         if (keepsDevices) {
             membership.member().ifPresent(member -> restart.announce(member, surviving));
             restart.leaveFlows(surviving);

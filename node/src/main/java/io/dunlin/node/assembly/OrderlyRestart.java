@@ -1,9 +1,9 @@
 package io.dunlin.node.assembly;
 
-import io.dunlin.node.local.PrivateFile;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.internal.SavedFlow;
+import io.dunlin.node.local.PrivateFile;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.packet.path.ServiceFlows;
 import io.dunlin.node.runtime.NodeEnvironment;
@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param file where the flows are left, or null if the node has no files
  */
-record OrderlyRestart(NodeEnvironment env, ServiceFlows shared, @Nullable Path file) {
+record OrderlyRestart(
+        NodeEnvironment env, ServiceFlows shared, @Nullable Path file) {
     private static final PrintableLog LOG = PrintableLog.of(OrderlyRestart.class);
 
     /** How often the peers are asked whether they have the announcement. Each round takes at most about 100 ms. */
@@ -46,7 +47,11 @@ record OrderlyRestart(NodeEnvironment env, ServiceFlows shared, @Nullable Path f
             saved.forEach(flow -> shared.networks().add(flow.path().vni()));
             shared.flows().inherit(saved, deadline());
         } catch (IOException e) {
-            LOG.warn("node {}: earlier connections to virtual IPs are reset, because {} cannot be read: {}", env.name(), file, e.getMessage());
+            LOG.warn(
+                    "node {}: earlier connections to virtual IPs are reset, because {} cannot be read: {}",
+                    env.name(),
+                    file,
+                    e.getMessage());
         }
     }
 
@@ -93,14 +98,21 @@ record OrderlyRestart(NodeEnvironment env, ServiceFlows shared, @Nullable Path f
                         FlowsFile.MAX_FLOWS,
                         deadline());
         if (saved.size() >= FlowsFile.MAX_FLOWS) {
-            LOG.warn("node {}: only {} connections to virtual IPs survive a restart: any others are reset", env.name(), saved.size());
+            LOG.warn(
+                    "node {}: only {} connections to virtual IPs survive a restart: any others are reset",
+                    env.name(),
+                    saved.size());
         }
         try {
             if (!saved.isEmpty()) {
                 new PrivateFile(file, FlowsFile.MAX_BYTES).write(FlowsFile.encode(saved));
             }
         } catch (IOException e) {
-            LOG.warn("node {}: {} connections to virtual IPs will be reset: {}", env.name(), saved.size(), e.getMessage());
+            LOG.warn(
+                    "node {}: {} connections to virtual IPs will be reset: {}",
+                    env.name(),
+                    saved.size(),
+                    e.getMessage());
         }
     }
 

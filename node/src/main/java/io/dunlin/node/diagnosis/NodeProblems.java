@@ -1,7 +1,5 @@
 package io.dunlin.node.diagnosis;
 
-import java.util.stream.Collectors;
-import io.dunlin.node.managers.SharedProblems;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.KeysStatus;
 import io.dunlin.node.PeerPath;
@@ -9,6 +7,7 @@ import io.dunlin.node.PeerStatus;
 import io.dunlin.node.Problem;
 import io.dunlin.node.Reachability;
 import io.dunlin.node.ServiceStatus;
+import io.dunlin.node.managers.SharedProblems;
 import io.dunlin.node.nat.NodeTraversal;
 import io.dunlin.node.nat.PathStatuses;
 import io.dunlin.node.nat.PeerStatuses;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Reports the health problems that a node can detect locally, whether or not it belongs to a swarm. */
 public record NodeProblems(
@@ -86,7 +86,12 @@ public record NodeProblems(
             problems.add(
                     new Problem(Problem.WAITING, "this node", "waiting for " + String.join(", and for ", awaited)));
         }
-        membership.keys().filter(_ -> !isOwn).map(ClusterKeys::status).flatMap(this::ofKeys).ifPresent(problems::add);
+        membership
+                .keys()
+                .filter(_ -> !isOwn)
+                .map(ClusterKeys::status)
+                .flatMap(this::ofKeys)
+                .ifPresent(problems::add);
         problems.addAll(env.limits().problems());
         env.errors().current().forEach((what, why) -> problems.add(new Problem(Problem.ERROR, what, why)));
         return problems;
@@ -119,7 +124,8 @@ public record NodeProblems(
 
     private boolean hasUnhealthyBackendHere(ServiceStatus service) {
         return service.backends().stream()
-                .anyMatch(backend -> backend.state() == Backend.State.UNHEALTHY && backend.node().equals(env.name()));
+                .anyMatch(backend -> backend.state() == Backend.State.UNHEALTHY
+                        && backend.node().equals(env.name()));
     }
 
     /** Gossip keeps listing a node that the swarm has removed as failed for an hour. */

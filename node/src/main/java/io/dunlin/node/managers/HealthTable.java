@@ -35,12 +35,14 @@ public final class HealthTable {
     public SortedMap<String, List<Problem>> others() {
         var all = new TreeMap<String, List<Problem>>();
         for (Row row : table.rows()) {
-            if (row.key().equals(row.owner()) && !row.owner().equals(member.config().name())) {
+            if (row.key().equals(row.owner())
+                    && !row.owner().equals(member.config().name())) {
                 all.put(
                         row.owner(),
                         HealthRecord.decode(row.value())
                                 .map(HealthTable::problemsOf)
-                                .orElse(List.of(new Problem(Problem.ERROR, SELF, "its report of problems cannot be read"))));
+                                .orElse(List.of(
+                                        new Problem(Problem.ERROR, SELF, "its report of problems cannot be read"))));
             }
         }
         return all;
@@ -50,7 +52,9 @@ public final class HealthTable {
         var problems = new ArrayList<>(record.problems());
         if (record.omitted() > 0) {
             problems.add(new Problem(
-                    Problem.NODE, "further problems", "\"overlay-node status\" on that host lists " + record.omitted() + " more"));
+                    Problem.NODE,
+                    "further problems",
+                    "\"overlay-node status\" on that host lists " + record.omitted() + " more"));
         }
         return problems;
     }

@@ -17,7 +17,12 @@ public record SwarmSummary(boolean hasQuorum, boolean isLeader, List<Node> nodes
      * @param problems what it has reported, unless it is the summarizing manager
      */
     public record Node(
-            String name, boolean isUp, String availability, boolean isManager, boolean isReachable, List<Problem> problems) {}
+            String name,
+            boolean isUp,
+            String availability,
+            boolean isManager,
+            boolean isReachable,
+            List<Problem> problems) {}
 
     /**
      * A service.

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,6 +46,9 @@ class SwarmHealthTest {
             Endpoint endpoint =
                     task.network().attach(EndpointSpec.named(task.name()).sockets());
             var ended = new CompletableFuture<Integer>();
+            if (task.spec().command().getFirst().equals("exit")) {
+                ended.complete(Integer.valueOf(task.spec().command().getLast()));
+            }
             return new RunningTask() {
                 @Override
                 public String endpoint() {
@@ -106,6 +110,52 @@ class SwarmHealthTest {
                         .network("backend")
                         .tasks(spec)
                         .replicas(replicas));
+    }
+
+    @Test
+    void eachKindOfProblemOnAWorkerIsOneOnTheManagerUntilItIsOver() throws IOException {
+        var current = new ConcurrentHashMap<String, List<Problem>>();
+        for (String name : List.of("h2", "h3")) {
+            swarm.worker(name).overlay().health().include(() -> current.getOrDefault(name, List.of()));
+        }
+        awaitHealthy(manager);
+        List<Problem> all = Problem.KINDS.stream()
+                .map(kind -> new Problem(kind, "part " + kind, "is broken"))
+                .toList();
+
+        current.put("h2", all.subList(0, 5));
+        current.put("h3", all.subList(5, all.size()));
+        for (Problem problem : all) {
+            String kind = problem.kind().equals(Problem.FATAL) ? Problem.NODE : problem.kind();
+            awaitProblem(
+                    manager,
+                    kind,
+                    "node " + (all.indexOf(problem) < 5 ? "h2" : "h3") + ": " + problem.subject(),
+                    "is broken");
+        }
+        assertThat(manager.overlay().health().swarm().orElseThrow().nodes())
+                .extracting(node -> node.problems().size())
+                .containsExactly(0, 5, 5);
+
+        current.put("h2", all);
+        awaitProblem(manager, Problem.NODE, "node h2: further problems", "2 more");
+        current.clear();
+        awaitHealthy(manager);
+    }
+
+    @Test
+    void aTaskThatIsNotRestartedIsAProblemOnlyIfItHasFailed() throws IOException {
+        create("done", TaskSpec.of("idle", "exit", "0").restart(TaskSpec.Restart.NONE), Replicas.of(1));
+        create("dead", TaskSpec.of("idle", "exit", "3").restart(TaskSpec.Restart.NONE), Replicas.of(1));
+        await(() -> tasks().stream().filter(task -> task.result().isPresent()).count() == 2);
+
+        assertThat(problems(manager))
+                .filteredOn(problem -> problem.kind().equals(Problem.SERVICE))
+                .singleElement()
+                .satisfies(problem -> {
+                    assertThat(problem.subject()).isEqualTo("service backend/dead");
+                    assertThat(problem.detail()).startsWith("0 of 1 replicas are running: the last exit code was 3");
+                });
     }
 
     @Test

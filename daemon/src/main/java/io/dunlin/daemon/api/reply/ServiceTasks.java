@@ -1,8 +1,8 @@
 package io.dunlin.daemon.api.reply;
 
-import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.TaskSecret;
@@ -38,7 +38,10 @@ public record ServiceTasks(
         String kind,
         List<String> runs,
         int running,
-        @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_DEFAULT) int crashLooping,
+
+        @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+        int crashLooping,
+
         @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable Integer replicas,
         List<String> constraints,
         String waitsFor,

@@ -113,7 +113,8 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy joinPolicy)
     NetworksReply describe(@Nullable String name) {
         return new NetworksReply(desired(name)
                 .flatMap(network -> reconciler.network(network.name()).stream()
-                        .map(overlay -> NetworksReply.Network.of(overlay, network, (int) containers(network).count())))
+                        .map(overlay -> NetworksReply.Network.of(
+                                overlay, network, (int) containers(network).count())))
                 .toList());
     }
 

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.handlers.plane;
 
-import java.util.Comparator;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.spec.NetworkJson;
@@ -16,6 +15,7 @@ import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,7 +55,8 @@ public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetwork
     @Override
     public List<ServicesReply.Service> services() throws IOException {
         return swarm().services().stream()
-                .sorted(Comparator.comparing((SwarmService service) -> service.spec().name(), String.CASE_INSENSITIVE_ORDER)
+                .sorted(Comparator.comparing(
+                                (SwarmService service) -> service.spec().name(), String.CASE_INSENSITIVE_ORDER)
                         .thenComparing(SwarmService::network))
                 .map(this::describeWithLocalPorts)
                 .toList();

@@ -202,7 +202,8 @@ public final class LostPeers {
             return;
         }
         EndpointRecord.decode(row.value())
-                .filter(endpoint -> endpoint.hasUserSpaceTcp() || mayBeDetached || !isWithdrawn && endpoint.role() != null)
+                .filter(endpoint ->
+                        endpoint.hasUserSpaceTcp() || mayBeDetached || !isWithdrawn && endpoint.role() != null)
                 .ifPresent(endpoint -> {
                     InetSocketAddress port = node.member(row.owner())
                             .filter(node::canDial)

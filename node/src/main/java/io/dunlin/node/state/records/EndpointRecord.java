@@ -248,7 +248,10 @@ public record EndpointRecord(
 
     /** Returns whether the role is {@link ServiceRole#restarting}. A last resort that drains for another reason has a day. */
     public boolean isRestarting() {
-        return !hasUserSpaceTcp && role != null && role.readiness().isLastResort() && role.drain().equals(ServiceRole.RESTART_TIME);
+        return !hasUserSpaceTcp
+                && role != null
+                && role.readiness().isLastResort()
+                && role.drain().equals(ServiceRole.RESTART_TIME);
     }
 
     /** Returns all services that the endpoint is a backend of. */

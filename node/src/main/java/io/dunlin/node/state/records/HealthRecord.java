@@ -47,7 +47,10 @@ public record HealthRecord(List<Problem> problems, int omitted) {
     }
 
     public Bytes encode() {
-        var out = new RecordWriter().number(VERSION, 1).number(omitted, Integer.BYTES).number(problems.size(), 1);
+        var out = new RecordWriter()
+                .number(VERSION, 1)
+                .number(omitted, Integer.BYTES)
+                .number(problems.size(), 1);
         for (Problem problem : problems) {
             for (String text : List.of(problem.kind(), problem.subject(), problem.detail())) {
                 byte[] utf8 = text.getBytes(UTF_8);
@@ -66,7 +69,9 @@ public record HealthRecord(List<Problem> problems, int omitted) {
         for (long left = in.number(1); left > 0 && !in.isMalformed(); left--) {
             problems.add(new Problem(text(in), text(in), text(in)));
         }
-        return in.isMalformed() || version < VERSION ? Optional.empty() : Optional.of(new HealthRecord(problems, omitted));
+        return in.isMalformed() || version < VERSION
+                ? Optional.empty()
+                : Optional.of(new HealthRecord(problems, omitted));
     }
 
     private static String text(RecordReader in) {

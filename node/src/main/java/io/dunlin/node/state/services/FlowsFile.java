@@ -30,7 +30,10 @@ public final class FlowsFile {
     private FlowsFile() {}
 
     public static byte[] encode(List<SavedFlow> flows) {
-        var out = new RecordWriter().number(MAGIC, Integer.BYTES).number(VERSION, 1).number(flows.size(), Integer.BYTES);
+        var out = new RecordWriter()
+                .number(MAGIC, Integer.BYTES)
+                .number(VERSION, 1)
+                .number(flows.size(), Integer.BYTES);
         for (SavedFlow flow : flows) {
             SavedFlow.Path path = flow.path();
             out.number(path.vni(), VNI_BYTES)

@@ -1,8 +1,8 @@
 package io.dunlin.node.state.services;
 
-import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.state.peers.Claim;
+import io.dunlin.node.state.records.ServiceRole;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,5 @@
 package io.dunlin.node.state.services;
 
-import java.time.Duration;
-import java.util.function.Predicate;
-import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.gossip.Row;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.NamedEndpoint;
@@ -25,10 +22,12 @@ import io.dunlin.node.state.peers.RowConsumer;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
+import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.node.state.services.ServiceDefinitions.Announcement;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -44,6 +43,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -531,7 +531,9 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
      */
     public Optional<Duration> expire(Predicate<String> mayBeAlive) {
         rebuild.guard(() -> restarting.expire(nanoClock.getAsLong(), changedServices));
-        return suspected.check(mayBeAlive).or(() -> Optional.of(GracePeriods.CHECK_INTERVAL).filter(_ -> awaitsRestarts()));
+        return suspected
+                .check(mayBeAlive)
+                .or(() -> Optional.of(GracePeriods.CHECK_INTERVAL).filter(_ -> awaitsRestarts()));
     }
 
     private void setIngress(Claim claim, boolean isPresent) {

@@ -1,8 +1,8 @@
 package io.dunlin.node.state.services;
 
-import io.dunlin.lb.Service;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.Readiness;
+import io.dunlin.lb.Service;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.records.RowKey;
 import java.util.ArrayList;
@@ -38,8 +38,10 @@ final class RestartingBackends {
         removeIf(
                 changed,
                 (service, backend) -> service.vni().equals(claim.endpoint().vni())
-                        && !Collections.disjoint(backend.addresses(), claim.endpoint().addresses())
-                        && !(backend.node().equals(claim.owner()) && backend.name().equals(RowKey.name(claim.key()))));
+                        && !Collections.disjoint(
+                                backend.addresses(), claim.endpoint().addresses())
+                        && !(backend.node().equals(claim.owner())
+                                && backend.name().equals(RowKey.name(claim.key()))));
     }
 
     void onLeft(String node, Set<NameInNetwork> changed) {
@@ -74,7 +76,8 @@ final class RestartingBackends {
         for (int i = 0; i < announced.size(); i++) {
             Backend current = announced.get(i);
             if (hasSameName(current, kept)) {
-                boolean isStarting = current.state() == Backend.State.UNHEALTHY && current.addresses().equals(kept.addresses());
+                boolean isStarting = current.state() == Backend.State.UNHEALTHY
+                        && current.addresses().equals(kept.addresses());
                 if (isStarting) {
                     announced.set(i, kept);
                     if (readiness.containsKey(current)) {

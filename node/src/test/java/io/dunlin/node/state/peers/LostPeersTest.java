@@ -13,6 +13,7 @@ import io.dunlin.node.platform.PortProbes.Answer;
 import io.dunlin.node.state.peers.ClusterMember.Update;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.RowKey;
+import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
@@ -200,6 +201,25 @@ class LostPeersTest {
         fail(JVM);
         pass(60);
         assertThat(node.dials).isZero();
+    }
+
+    @Test
+    void aBackendWithTheKernelsTcpIsAwaitedOnceItsHostRefusesTheGossipPort() {
+        var backend = new EndpointRecord(VNI, 0, List.of(PEER), ServiceRole.of("web", 1));
+        node.isSuspected = true;
+        fail(new Row(EndpointRecord.TABLE, RowKey.of(VNI, "peer"), backend.encode(), "other", 1, 1));
+        pass(5);
+        assertThat(node.dials).as("without flows").isZero();
+        node.keepsFlows = true;
+        pass(5);
+        assertThat(node.isAwaited).as("while the host is silent").isFalse();
+
+        node.refuses = true;
+        pass(5);
+        assertThat(node.isAwaited).isTrue();
+        assertThat(node.keepsFlows).isTrue();
+        assertThat(node.connected).containsExactly(PEER);
+        assertThat(scheduled).isEmpty();
     }
 
     @Test

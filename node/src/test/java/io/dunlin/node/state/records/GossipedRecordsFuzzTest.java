@@ -6,7 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.dunlin.gossip.wire.Bytes;
 
 /**
- * Decodes arbitrary bytes as node, endpoint, host and service rows. Decoding must not throw, and a record of the current
+ * Decodes arbitrary bytes as node, endpoint, host, health and service rows. Decoding must not throw, and a record of the current
  * version must have exactly one encoding.
  */
 class GossipedRecordsFuzzTest {
@@ -25,6 +25,9 @@ class GossipedRecordsFuzzTest {
                         assertThat(EndpointRecord.decode(endpoint.encode())).contains(endpoint));
         HostRecord.decode(bytes)
                 .ifPresent(host -> assertThat(HostRecord.decode(host.encode())).contains(host));
+        HealthRecord.decode(bytes)
+                .ifPresent(health ->
+                        assertThat(HealthRecord.decode(health.encode())).isPresent());
         ServiceRecord.decode(bytes)
                 .filter(_ -> isThisVersion)
                 .ifPresent(service -> assertThat(service.encode()).isEqualTo(bytes));

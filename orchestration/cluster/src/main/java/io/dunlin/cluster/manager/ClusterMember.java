@@ -1,7 +1,5 @@
 package io.dunlin.cluster.manager;
 
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.Command;
@@ -21,6 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A node's connection to its swarm: it receives assignments from the managers and sends them requests. Thread-safe. */
 public interface ClusterMember {
@@ -135,7 +135,9 @@ public interface ClusterMember {
 
     /** Returns {@link #problem} and {@link #storageProblem} together. */
     default String anyProblem() {
-        return Stream.of(problem(), storageProblem()).filter(each -> !each.isEmpty()).collect(Collectors.joining("; "));
+        return Stream.of(problem(), storageProblem())
+                .filter(each -> !each.isEmpty())
+                .collect(Collectors.joining("; "));
     }
 
     /** Finds out whether the node's disk has room for a task, and updates {@link #storageProblem}. */

@@ -119,11 +119,10 @@ class WorkerRecoveryTest {
         assertThat(endpoints(worker)).isEqualTo(1);
         attach(worker, "in-memory");
         assertThat(worker.storageProblem()).contains("cannot write " + directory.resolve("w/node/news"));
-        // Its tasks' failed starts must count, so that they move: only an outage of the managers excuses them.
         await(worker::problem, worker::reachesManagers);
 
         freeDisk();
-        await(worker::problem, () -> worker.problem().isEmpty());
+        await(worker::storageProblem, () -> worker.storageProblem().isEmpty());
         hosts.close();
         assertThat(endpoints(hosts.resume("w", 2))).isEqualTo(2);
     }

@@ -1,21 +1,17 @@
 package io.dunlin.swarm.assembly;
 
-import java.util.function.Supplier;
-import java.util.Optional;
-import java.util.Map;
-import java.util.Collections;
-import io.dunlin.swarm.health.ProblemReporter;
-import io.dunlin.node.managers.HealthTable;
-import io.dunlin.node.Problem;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.Problem;
+import io.dunlin.node.managers.HealthTable;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.health.NodeLiveness;
+import io.dunlin.swarm.health.ProblemReporter;
 import io.dunlin.swarm.health.SwarmProblems;
 import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.manage.TaskRules;
@@ -25,8 +21,12 @@ import io.dunlin.swarm.tasks.agent.HostDescription;
 import io.dunlin.swarm.tasks.agent.TaskAgent;
 import io.dunlin.swarm.tasks.orchestrator.Orchestrator;
 import java.io.InterruptedIOException;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Reconciles one running overlay node with the swarm's desired state, and adds every failure to the node's health

@@ -25,7 +25,10 @@ import java.util.stream.Collectors;
  * @param failures counts the task failures of a service, given its ID
  */
 record SwarmSummaries(
-        ClusterMember member, Swarm swarm, Supplier<Map<String, List<Problem>>> reports, ToLongFunction<String> failures)
+        ClusterMember member,
+        Swarm swarm,
+        Supplier<Map<String, List<Problem>>> reports,
+        ToLongFunction<String> failures)
         implements Supplier<Optional<SwarmSummary>> {
     @Override
     public Optional<SwarmSummary> get() {
@@ -36,14 +39,15 @@ record SwarmSummaries(
         Optional<String> leader = manager.isStopped() ? Optional.empty() : manager.leader();
         boolean isLeader = leader.equals(Optional.of(member.node()));
         try {
-            Map<String, String> names =
-                    manager.read(state -> state.nodes().stream().collect(Collectors.toMap(NodeEntry::id, NodeEntry::name)));
+            Map<String, String> names = manager.read(
+                    state -> state.nodes().stream().collect(Collectors.toMap(NodeEntry::id, NodeEntry::name)));
             Map<String, List<Problem>> reported = reports.get();
             return new SwarmSummary(
                     leader.isPresent(),
                     isLeader,
                     swarm.members().stream()
-                            .map(node -> describe(node, reported.getOrDefault(names.getOrDefault(node.id(), ""), List.of())))
+                            .map(node ->
+                                    describe(node, reported.getOrDefault(names.getOrDefault(node.id(), ""), List.of())))
                             .toList(),
                     swarm.services().stream()
                             .filter(service -> service.tasks().isPresent())

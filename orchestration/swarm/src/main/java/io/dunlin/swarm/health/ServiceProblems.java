@@ -1,12 +1,11 @@
 package io.dunlin.swarm.health;
 
-import java.util.Comparator;
-import io.dunlin.cluster.state.TaskResult;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.cluster.state.TaskResult;
 import io.dunlin.node.Problem;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
 import io.dunlin.swarm.service.DesiredTasks;
@@ -16,15 +15,18 @@ import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.tasks.supervisor.CrashLoop;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * Reports services whose tasks do not match their desired state. The report is also served on the node's web page, so
- * it quotes a task's failure only through {@link TaskMessages}.
+ * it must not expose task output. A task's failure message may contain such output, so the report quotes only an exit code,
+ * and refers to {@code service ps} for the rest.
  */
 final class ServiceProblems {
     /** How long a new task may take to start before it is reported as blocking the rolling update. */
@@ -67,8 +69,8 @@ final class ServiceProblems {
             }
             Optional<String> missing = desired.isJob() ? stalledJob(own, cause) : shortfall(desired, own, down);
             missing.or(() -> crashLoops(own, nowMillis))
-                    .ifPresent(text ->
-                            problems.add(new Problem(Problem.SERVICE, subject, text + ": " + cause.orElseGet(() -> lastFailure(own) + hint))));
+                    .ifPresent(text -> problems.add(new Problem(
+                            Problem.SERVICE, subject, text + ": " + cause.orElseGet(() -> lastFailure(own) + hint))));
             pause(service, desired, own, cause, nowMillis)
                     .ifPresent(text -> problems.add(new Problem(
                             Problem.UPDATE, subject, "the rolling update is paused, because " + text + ": " + hint)));
@@ -76,12 +78,15 @@ final class ServiceProblems {
         return problems;
     }
 
-    /** Returns the start of a sentence that quotes the latest failure, or an empty string if no task has failed. */
+    /** Returns the start of a sentence that has the latest failure's exit code, or an empty string if there is none. */
     private static String lastFailure(List<TaskEntry> tasks) {
         return tasks.stream()
-                .filter(task -> task.currentResult() == TaskResult.FAILED || task.details().failures() > 0)
+                .filter(task -> task.currentResult() == TaskResult.FAILED
+                        || task.details().failures() > 0)
                 .max(Comparator.comparingLong(TaskEntry::sinceMillis))
-                .map(task -> "the last failure was \"" + TaskMessages.causeOfFailure(task) + "\"; ")
+                .map(task -> task.details().exitCode())
+                .filter(OptionalInt::isPresent)
+                .map(code -> "the last exit code was " + code.getAsInt() + "; ")
                 .orElse("");
     }
 

@@ -1,7 +1,5 @@
 package io.dunlin.swarm.health;
 
-import java.util.Map;
-import io.dunlin.node.managers.SharedProblems;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
@@ -11,11 +9,13 @@ import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.WorkerRequests;
 import io.dunlin.node.Problem;
+import io.dunlin.node.managers.SharedProblems;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
  *
  * @param reports supplies the problems of the other nodes, by their names in gossip
  */
-public record SwarmProblems(ClusterMember member, Host host, Supplier<NodeLiveness> liveness, Supplier<Map<String, List<Problem>>> reports)
+public record SwarmProblems(
+        ClusterMember member, Host host, Supplier<NodeLiveness> liveness, Supplier<Map<String, List<Problem>>> reports)
         implements SharedProblems {
     private static final String SELF = "this node";
 
@@ -52,7 +53,7 @@ public record SwarmProblems(ClusterMember member, Host host, Supplier<NodeLivene
         }
         String storage = member.storageProblem();
         if (!storage.isEmpty()) {
-            problems.add(new Problem(Problem.ERROR, "state directory", storage + ". It gets no new tasks"));
+            problems.add(new Problem(Problem.ERROR, "state directory", "no new tasks run there: " + storage));
         }
         NodeLiveness peers = liveness.get();
         Optional<? extends ClusterStore> manager = member.manager();
@@ -177,8 +178,11 @@ public record SwarmProblems(ClusterMember member, Host host, Supplier<NodeLivene
         for (NodeEntry node : state.nodes()) {
             for (Problem problem : reported.getOrDefault(node.name(), List.of())) {
                 problems.add(new Problem(
-                        problem.kind().equals(Problem.FATAL) ? Problem.NODE : problem.kind(), // This node is still alive.
-                        "node " + state.nodeNames().displayName(node) + (problem.subject().equals(SELF) ? "" : ": " + problem.subject()),
+                        problem.kind().equals(Problem.FATAL)
+                                ? Problem.NODE
+                                : problem.kind(), // This node is still alive.
+                        "node " + state.nodeNames().displayName(node)
+                                + (problem.subject().equals(SELF) ? "" : ": " + problem.subject()),
                         problem.detail()));
             }
         }

@@ -4,10 +4,11 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import java.util.regex.Pattern;
 
-/** Quotes the messages of tasks in problems, logs and the web page, which more people can read than a service's settings. */
+/** Quotes the messages of tasks in logs and on the web page, which more people can read than a service's settings. */
 public final class TaskMessages {
     private static final int MAX_LENGTH = 300;
-    private static final Pattern HEALTH_OUTPUT = Pattern.compile("(unhealthy|health check to pass): .*", Pattern.DOTALL);
+    private static final Pattern HEALTH_OUTPUT =
+            Pattern.compile("(unhealthy|health check to pass): .*", Pattern.DOTALL);
 
     private TaskMessages() {}
 

@@ -1,6 +1,5 @@
 package io.dunlin.swarm.manage;
 
-import java.util.Comparator;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
@@ -20,6 +19,7 @@ import io.dunlin.swarm.SwarmRole;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.swarm.tasks.supervisor.CrashLoop;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
@@ -13,6 +12,7 @@ import io.dunlin.swarm.scheduler.plan.TaskCounts;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
 import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.ReplicasCodec;
+import io.dunlin.swarm.tasks.supervisor.CrashLoop;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -98,7 +98,11 @@ final class TaskSummaries {
                         service.id(),
                         new Summary(
                                 (int) running,
-                                (int) tasks.stream().filter(task -> task.isWanted() && CrashLoop.isLooping(task, host.clock().millis())).count(),
+                                (int) tasks.stream()
+                                        .filter(task -> task.isWanted()
+                                                && CrashLoop.isLooping(
+                                                        task, host.clock().millis()))
+                                        .count(),
                                 TaskCounts.of(state, parsed.get(service), tasks, down),
                                 step.pendingSlots().getOrDefault(service.id(), List.of()),
                                 step.waiting().getOrDefault(service.id(), "")));

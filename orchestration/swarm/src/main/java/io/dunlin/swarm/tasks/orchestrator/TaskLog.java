@@ -64,11 +64,17 @@ final class TaskLog {
         changes = state.changes();
         var current = new HashMap<String, TaskEntry>();
         var added = new ArrayList<TaskEntry>();
-        for (TaskEntry task : Stream.concat(state.tasks().stream(), state.history().stream()).toList()) {
+        for (TaskEntry task :
+                Stream.concat(state.tasks().stream(), state.history().stream()).toList()) {
             current.put(task.id(), task);
             TaskEntry before = seen.get(task.id());
             if (!isFirst && task.sinceMillis() >= startedMillis) {
-                noteFailure(state, task, before == null ? TaskEntry.of(task.id(), task.service(), task.slot(), task.node(), task.run()) : before);
+                noteFailure(
+                        state,
+                        task,
+                        before == null
+                                ? TaskEntry.of(task.id(), task.service(), task.slot(), task.node(), task.run())
+                                : before);
                 if (before == null && task.slot() != 0) {
                     added.add(task);
                 }
@@ -92,7 +98,8 @@ final class TaskLog {
         }
     }
 
-    private void noteMoves(ClusterState state, List<TaskEntry> added, Map<String, TaskEntry> current, Set<String> lost) {
+    private void noteMoves(
+            ClusterState state, List<TaskEntry> added, Map<String, TaskEntry> current, Set<String> lost) {
         if (added.isEmpty()) {
             return;
         }
@@ -124,7 +131,9 @@ final class TaskLog {
             return ", because its old node has shut down";
         } else if (lost.contains(previous.node())) {
             return ", because its old node is down";
-        } else if (state.node(previous.node()).filter(node -> node.availability() == Availability.DRAIN).isPresent()) {
+        } else if (state.node(previous.node())
+                .filter(node -> node.availability() == Availability.DRAIN)
+                .isPresent()) {
             return ", because its old node is drained";
         } else if (capacity.kinds().contains(TaskKinds.CANNOT_STORE)) {
             return ", because its old node cannot write its files";

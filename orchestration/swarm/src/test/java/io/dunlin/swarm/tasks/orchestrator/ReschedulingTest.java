@@ -9,6 +9,7 @@ import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.Replicas;
@@ -46,6 +47,69 @@ class ReschedulingTest {
         create(V1, Replicas.of(3));
         assertThat(agents.nodesInUse()).hasSize(3).doesNotContain("x");
         assertThat(agents.wanted()).extracting(TaskEntry::attempts).containsExactlyInAnyOrder(0, 0, 3);
+    }
+
+    @Test
+    void aNodeWithAFullDiskKeepsItsRunningTaskUntilAnUpdateMovesIt() {
+        create(V1, Replicas.of(3));
+        agents.fillDisk("x");
+        agents.run(60);
+        assertThat(agents.nodesInUse()).containsExactly("x", "y", "z");
+
+        swarm.updateService(TaskSpec.program("v2"), Replicas.of(3));
+        agents.run(60);
+        assertThat(agents.programs()).containsExactly("v2", "v2", "v2");
+        assertThat(agents.nodesInUse()).doesNotContain("x");
+        assertThat(agents.progress().isCompleted()).isTrue();
+    }
+
+    @Test
+    void aGlobalTaskOnAFullDiskIsNotStoppedForAnUpdate() {
+        create(V1, Replicas.onEveryNode());
+        agents.fillDisk("x");
+        swarm.updateService(TaskSpec.program("v2"), Replicas.onEveryNode());
+        agents.run(60);
+        assertThat(agents.programs()).containsExactly("v1", "v2", "v2");
+
+        agents.report("x", ScriptedAgents.CAPACITY);
+        agents.run(60);
+        assertThat(agents.programs()).containsExactly("v2", "v2", "v2");
+    }
+
+    @Test
+    void aTaskThatMeetsAFullDiskMovesBeforeItHasStarted() {
+        swarm.createService(V1, Replicas.of(1));
+        agents.round();
+        String first = firstNode();
+        agents.report(agents.wanted().getFirst(), TaskPhase.STARTING, TaskDetails.NONE);
+        agents.fillDisk(first);
+        agents.run(5);
+        assertThat(agents.nodesInUse()).hasSize(1).doesNotContain(first);
+        assertThat(agents.log).anyMatch(line -> line.endsWith("because its old node cannot write its files"));
+    }
+
+    @Test
+    void theManagerLogsAndCountsEachFailureAndLogsEachMove() {
+        agents.fails = (_, node) -> node.equals("x");
+        create(V1, Replicas.of(3));
+        assertThat(agents.failures()).isEqualTo(3);
+        assertThat(agents.log)
+                .filteredOn(line -> line.endsWith("on node x has failed: exit code 1"))
+                .hasSize(3);
+        assertThat(agents.log)
+                .filteredOn(line -> line.contains(" moves "))
+                .singleElement()
+                .asString()
+                .matches("task web\\.\\d \\(\\w+\\) moves from node x to node [yz] after its failures");
+
+        agents.log.clear();
+        agents.fails = (_, _) -> false;
+        agents.restartLeader();
+        agents.setUp("y", false);
+        agents.run(120);
+        assertThat(agents.log)
+                .isNotEmpty()
+                .allMatch(line -> line.matches(".* moves from node y .*, because its old node is down"));
     }
 
     @Test

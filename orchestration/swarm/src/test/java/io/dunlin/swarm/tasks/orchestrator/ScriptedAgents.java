@@ -11,6 +11,7 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.scheduler.TaskKinds;
 import io.dunlin.swarm.scheduler.plan.TaskCounts;
 import io.dunlin.swarm.service.UpdateProgress;
 import io.dunlin.swarm.service.stored.ParsedService;
@@ -18,6 +19,7 @@ import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -37,6 +39,8 @@ final class ScriptedAgents {
 
     /** Tells from a program's and a node's name whether the task fails. It then does so once per second. */
     BiPredicate<String, String> fails = (program, _) -> program.equals("broken");
+
+    final List<String> log = new ArrayList<>();
 
     private final Set<String> up = new HashSet<>();
     private Orchestrator orchestrator;
@@ -61,7 +65,15 @@ final class ScriptedAgents {
     }
 
     void restartLeader() {
-        orchestrator = new Orchestrator(swarm.leader, swarm.host, () -> up, _ -> {});
+        orchestrator = new Orchestrator(swarm.leader, swarm.host, () -> up, log::add);
+    }
+
+    long failures() {
+        return orchestrator.taskFailures(swarm.service().id());
+    }
+
+    void fillDisk(String node) {
+        report(node, new NodeCapacity(List.of(TaskSpec.PROGRAM, TaskKinds.CANNOT_STORE), CAPACITY.resources()));
     }
 
     void setUp(String node, boolean isUp) {

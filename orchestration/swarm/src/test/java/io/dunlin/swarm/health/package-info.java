@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.swarm.health;
+
+import org.jspecify.annotations.NullMarked;
