@@ -1009,6 +1009,7 @@ components:
         hostname: {type: string}
         os: {type: string}
         architecture: {type: string}
+        version: {type: string, description: "The node's version of Dunlin"}
         engineLabels: {$ref: '#/components/schemas/Labels'}
         isTemporary: {type: boolean}
         isOutboundOnly: {type: boolean}
@@ -1100,6 +1101,7 @@ components:
         kind: {type: string, enum: [program, image]}
         runs: {type: array, items: {type: string}}
         running: {type: integer}
+        crashLooping: {type: integer, description: "The running tasks that keep failing soon after their start; absent if there are none"}
         replicas: {type: integer, description: "The desired number of tasks, or null for one on every node"}
         constraints: {type: array, items: {type: string}}
         waitsFor: {type: string}
@@ -1173,6 +1175,7 @@ components:
         failures: {type: integer}
         exitCode: {type: integer, description: "Null if the task has not exited"}
         upToDate: {type: boolean}
+        nodeDown: {type: boolean, description: "True if the task's node is down, so that the state is only the last one reported; otherwise absent"}
         result: {type: string, enum: [complete, failed, shutdown], description: "Null if the task has not finished"}
     LogSources:
       type: object

@@ -132,9 +132,9 @@ class FormatTest {
         assertThat(printed("node ls --format table"))
                 .isEqualTo(printed("node ls"))
                 .isEqualTo("""
-                ID     HOSTNAME   STATUS   AVAILABILITY   MANAGER STATUS
-                n1 *   host1      Ready    Active         Leader
-                n2     host2      Down     Drain          -
+                ID     HOSTNAME   STATUS   AVAILABILITY   MANAGER STATUS   VERSION
+                n1 *   host1      Ready    Active         Leader           -
+                n2     host2      Down     Drain          -                -
                 """);
         assertThat(printed("network ls --format table")).isEqualTo("""
                 NAME      VNI    SUBNETS       MTU    OPTIONS     ENDPOINTS   MADE BY

@@ -38,7 +38,7 @@ class ServiceTasksNamespaceTest {
     /** The scheduler waits only a second for the nodes' first capacity reports, and never rebalances the tasks it has placed. */
     private void awaitRunnersOnAllNodes() {
         runOnManager("service", "create", "--name", "probe", "--mode", "global", "--", "sleep", "1000");
-        await(swarm::logTails, () -> runOnManager("service", "ls").contains(" 3/every node tasks"));
+        await(swarm::logTails, () -> runOnManager("service", "ls").contains(" 3/3 tasks"));
         runOnManager("service", "rm", "probe");
         await(swarm::logTails, () -> programs().isEmpty() && namespaces().isEmpty());
     }
@@ -98,7 +98,7 @@ class ServiceTasksNamespaceTest {
         assertThat(runOnManager("service", "logs", "--tail", "9", "web"))
                 .containsPattern("web\\.[1-5]@h[123] \\| .*GET /one");
         runOnManager("service", "create", "--name", "other", "--mode", "global", "--", "sleep", "1000");
-        await(swarm::logTails, () -> runOnManager("service", "ls").contains(" 3/every node tasks"));
+        await(swarm::logTails, () -> runOnManager("service", "ls").contains(" 3/3 tasks"));
         runOnManager("service", "rm", "web");
         await(swarm::logTails, () -> swarm.curl("http://192.168.39.1:8080/one").status() == 7); // refused
         runOnManager("service", "rm", "other");

@@ -181,7 +181,7 @@ class SwarmTutorialNamespaceTest {
     }
 
     /**
-     * Returns the lines of an output without what differs between runs: tokens, IDs, times, column widths, the progress
+     * Returns the lines of an output without what differs between runs: tokens, IDs, versions, times, column widths, the progress
      * messages of a slow command, whether host1 or host2 has received a task, and whether the reconnected host's old
      * task is still a backend when the service is removed.
      */
@@ -190,6 +190,7 @@ class SwarmTutorialNamespaceTest {
                 .replaceAll("TOKEN")
                 .replaceAll("(?m)^waiting for (?!service).*Ctrl-C.*\n", "")
                 .replaceAll(" +", " ")
+                .replaceAll("(?m)( Active \\S+) \\S+ *$", "$1 VERSION")
                 .replaceAll("\\b[a-z0-9]{25}\\b", "ID")
                 .replaceAll("\\bhello\\.\\d(\\.[a-z0-9]{6})?", "TASK")
                 .replaceAll("(\\d+ (s|min) )+ago", "TIME")

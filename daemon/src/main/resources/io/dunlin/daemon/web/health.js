@@ -34,8 +34,8 @@ export function drawHealth(now) {
     : problems);
 }
 
-function describeHealthy({hosts, endpoints}) {
-  const others = hosts.length > 1 ? ' Other nodes report their own problems, such as a full disk, on their own pages.' : '';
+function describeHealthy({hosts, endpoints, swarm: {isComplete}}) {
+  const others = hosts.length > 1 && !isComplete ? ' Only a swarm\'s manager also shows the problems of other nodes, such as a full disk.' : '';
   return `${counted(hosts.length, 'node')} and ${counted(endpoints.length, 'endpoint')} are up.${others}`;
 }
 
