@@ -67,7 +67,7 @@ public interface SwarmTask {
     /** Returns the time at which the task entered its current state. */
     Instant since();
 
-    /** Returns why the task is not running, or an empty string if there is no reason to report. */
+    /** Returns why the task is not running or was last restarted, or an empty string if there is no reason to report. */
     String why();
 
     /** Returns the task's slot number, starting at 1, or 0 for a global service. */

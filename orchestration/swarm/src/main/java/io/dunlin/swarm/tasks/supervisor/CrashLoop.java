@@ -30,11 +30,15 @@ public final class CrashLoop {
     }
 
     /**
-     * Returns the status message to report after the task is restarted. The message is empty unless the task has failed
-     * repeatedly.
+     * Returns the status message to report after the task is restarted, which keeps the cause of its last failure. The
+     * message is empty if the task has not failed.
      */
     String describe() {
-        return failures < 2 ? "" : PREFIX + failures + " times in a row; last: " + lastCause;
+        return switch (failures) {
+            case 0 -> "";
+            case 1 -> "restarted; last failure: " + lastCause;
+            default -> PREFIX + failures + " times in a row; last: " + lastCause;
+        };
     }
 
     /** Returns whether a running task has crashed repeatedly and has not yet run long enough to count as stable. */

@@ -226,11 +226,16 @@ final class TaskRun {
 
     private void reportRunning(ServicePorts.Scan scan, TaskHealth.Verdict verdict, Optional<String> networkProblem) {
         String closed = scan.closed().isEmpty() ? "" : "not listening on " + scan.describeClosed();
-        String text = Stream.of(
-                        restarts, closed, verdict.isUnknown() ? verdict.output() : "", networkProblem.orElse(""))
+        context.status()
+                .report(
+                        TaskPhase.RUNNING,
+                        withRestarts(closed, verdict.isUnknown() ? verdict.output() : "", networkProblem.orElse("")));
+    }
+
+    private String withRestarts(String... parts) {
+        return Stream.concat(Stream.of(restarts), Stream.of(parts))
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
-        context.status().report(TaskPhase.RUNNING, text);
     }
 
     /** Reports a slow start. An adopted task is not reported at first, so that it stays in its earlier phase. */
@@ -240,9 +245,9 @@ final class TaskRun {
         } else if (hasRunFor(SLOW_START)) {
             // A probe's output may differ each time, and every report is a Raft log entry. Show it only on failure.
             boolean hidesOutput = obstacle.startsWith(AWAITING_HEALTH) && !verdict.isUnknown();
-            context.status().report(TaskPhase.STARTING, hidesOutput ? AWAITING_HEALTH : obstacle);
+            context.status().report(TaskPhase.STARTING, withRestarts(hidesOutput ? AWAITING_HEALTH : obstacle));
         } else if (!isAdopted) {
-            context.status().report(TaskPhase.STARTING, ""); // This publishes the container and its addresses.
+            context.status().report(TaskPhase.STARTING, restarts); // This publishes the container and its addresses.
         }
     }
 

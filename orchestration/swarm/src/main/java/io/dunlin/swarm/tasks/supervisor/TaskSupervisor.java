@@ -340,7 +340,7 @@ public final class TaskSupervisor {
         hasStarted = true;
         status.setHealth(Health.NONE);
         if (postponements == 0) {
-            status.report(TaskPhase.STARTING, "");
+            status.report(TaskPhase.STARTING, crashes.describe());
         }
         await(() -> isStartRecorded || isStopRequested(), Optional.empty());
         return execution.start();

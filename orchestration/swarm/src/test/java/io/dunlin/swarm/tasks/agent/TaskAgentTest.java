@@ -237,6 +237,18 @@ class TaskAgentTest {
     }
 
     @Test
+    void aRestartedTaskKeepsTheCauseOfItsFailure() {
+        schedule(PROGRAM);
+        advanceUntilRunning();
+        exit(3);
+        awaitStatus(TaskPhase.FAILED, "ended with exit code 3; restarting in 500 ms");
+
+        advanceUntilRunning();
+
+        assertThat(task().text()).isEqualTo("restarted; last failure: ended with exit code 3");
+    }
+
+    @Test
     void aStopRequestDoesNotWaitForTheBackoff() {
         canStart = false;
         schedule(PROGRAM);

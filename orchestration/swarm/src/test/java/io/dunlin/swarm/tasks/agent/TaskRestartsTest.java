@@ -228,7 +228,7 @@ class TaskRestartsTest {
 
         node.isEngineUp = true;
         node.advance(5);
-        assertThat(node.status()).isEqualTo("RUNNING NONE");
+        assertThat(node.status()).isEqualTo("RUNNING NONE restarted; last failure: ended with exit code 137");
         assertThat(node.task().details().failures()).isOne();
     }
 
