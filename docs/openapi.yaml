@@ -889,11 +889,12 @@ components:
         to: {$ref: '#/components/schemas/MappedParty'}
         protocol: {type: string, enum: [tcp, udp, sctp]}
         port: {type: integer, description: 0 for a scan}
-        verdict: {type: string, description: "That of the latest call, or no-answer if nothing accepted its TCP connection"}
+        verdict: {type: string, description: "That of the latest call, no-answer if nothing accepted its TCP connection, or unknown if the target's node has not reported it"}
         refused: {type: boolean, description: Whether the latest call was refused. One that found no backend was not}
         passedCalls: {type: integer}
         refusedCalls: {type: integer}
         unansweredCalls: {type: integer, description: "The calls that found no backend, and the TCP connections that nothing accepted"}
+        unknownCalls: {type: integer, description: "The calls that only the caller's node has reported"}
         last: {type: string, format: date-time}
         networks: {type: array, items: {type: string}, description: The networks in which the calls were made}
         nodes: {type: array, items: {type: string}, description: The nodes of the calling and the called endpoints}

@@ -34,7 +34,7 @@ public record ServiceMapReply(
      * One side of a call.
      *
      * @param kind {@code service}, {@code endpoint}, {@code outside}, or {@code unknown} for unassigned addresses
-     * @param removed whether it is a service that no longer exists
+     * @param removed whether it is a service that no longer exists. Removed services of one name are one party
      */
     public record Party(String network, String kind, String name, boolean removed) {}
 
@@ -42,9 +42,11 @@ public record ServiceMapReply(
      * The calls between two parties on one port. Each counts once, however many backends it has tried.
      *
      * @param port the port, or 0 for a scan
-     * @param verdict the verdict of the latest call, or {@code no-answer} if nothing accepted its TCP connection
+     * @param verdict the verdict of the latest call, {@code no-answer} if nothing accepted its TCP connection, or
+     *     {@code unknown} if the target's node has not reported it
      * @param refused whether the latest call was refused. A call that found no backend was not
      * @param unansweredCalls the calls that found no backend, and the TCP connections that nothing accepted
+     * @param unknownCalls the calls that only the caller's node has reported, which may have passed or been refused
      * @param networks the networks in which the calls were made
      * @param nodes the nodes of the calling and the called endpoints
      */
@@ -58,6 +60,7 @@ public record ServiceMapReply(
             long passedCalls,
             long refusedCalls,
             long unansweredCalls,
+            long unknownCalls,
             String last,
             List<String> networks,
             List<String> nodes) {}

@@ -12,12 +12,18 @@ import io.dunlin.node.FlowReport;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.swarm.SwarmTask;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Handles the control API requests for recent flows. */
 public record FlowHandler(OverlayNode node, ControlPlane plane) {
@@ -37,16 +43,48 @@ public record FlowHandler(OverlayNode node, ControlPlane plane) {
     public ServiceMapReply map() throws IOException, InterruptedException {
         FlowReport report = node.flows().cluster(TIMEOUT);
         Set<String> peers = node.peers().all().stream().map(PeerStatus::name).collect(Collectors.toSet());
-        boolean isWorker =
-                plane instanceof SwarmControlPlane swarm && !swarm.control().isManager();
+        List<SwarmTask> tasks = List.of();
+        Set<String> withholding = Set.of();
+        if (plane instanceof SwarmControlPlane swarm) {
+            if (swarm.control().isManager()) {
+                tasks = swarm.control().swarm().allTasks();
+            } else {
+                withholding = peers;
+            }
+        }
+        List<NetworksReply.Network> networks = plane.networks(null).networks();
         var view = new ServiceMap.View(
                 plane.services(),
-                plane.networks(null).networks().stream()
-                        .map(NetworksReply.Network::name)
-                        .collect(Collectors.toSet()),
-                plane.taskNodes(),
-                isWorker ? peers : Set.of(),
+                networks.stream().map(NetworksReply.Network::name).collect(Collectors.toSet()),
+                endpoints(networks),
+                nodesByService(tasks.stream().filter(FlowHandler::isCurrent)),
+                nodesByService(tasks.stream()),
+                withholding,
                 peers.size() + 1);
         return ServiceMap.of(report, view, Instant.now());
+    }
+
+    private static Map<String, Set<String>> endpoints(List<NetworksReply.Network> networks) {
+        var endpoints = new HashMap<String, Set<String>>();
+        for (NetworksReply.Network network : networks) {
+            NetworksReply.SwarmDetails details = network.swarm();
+            if (details != null) {
+                endpoints.put(
+                        network.name(),
+                        details.attached().stream()
+                                .map(each -> each.endpoint().toLowerCase(Locale.ROOT))
+                                .collect(Collectors.toSet()));
+            }
+        }
+        return endpoints;
+    }
+
+    private static boolean isCurrent(SwarmTask task) {
+        return task.isDesired() && task.result().isEmpty() && !task.isPending();
+    }
+
+    private static Map<String, Set<String>> nodesByService(Stream<SwarmTask> tasks) {
+        return tasks.collect(
+                Collectors.groupingBy(SwarmTask::serviceId, Collectors.mapping(SwarmTask::node, Collectors.toSet())));
     }
 }

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * Existing rules are only added to, because they may serve callers that have not been seen.
  */
 final class ServiceCallers {
-    /** How long a refusal counts against a service. An admitted call counts forever, because it may still be open. */
+    /** How long a refusal counts against a service. An admitted call counts while its caller lives, because it may still be open. */
     private static final Duration RECENT = Duration.ofMinutes(5);
 
     private static final int MAX_NAMES = 10;
@@ -38,9 +38,21 @@ final class ServiceCallers {
     /** The names of temporary endpoints. Their numbers are reused, so a rule would admit a later endpoint too. */
     private static final Pattern TEMPORARY = Pattern.compile("(exec|explain|forward)-\\d+");
 
+    /** What has become of a caller since its call. */
+    enum Presence {
+        /** It still exists, or nothing says otherwise. */
+        LIVE,
+        /** Its endpoint is gone and its service, if any, runs nowhere. It may return, like a nightly job. */
+        DETACHED,
+        /** Its service has been removed. A rule for it would admit a later service of that name. */
+        REMOVED
+    }
+
     private final ServicesReply.Service service;
     private final Set<String> hosts;
     private final List<RecentFlow> flows;
+    private final List<RecentFlow> ofRemovedCallers;
+    private final Function<RecentFlow, Presence> presence;
     private final List<AccessRule> rules;
     private final RuleMatcher matcher;
 
@@ -49,12 +61,22 @@ final class ServiceCallers {
 
     private final String mode;
 
-    /** Takes the nodes that run the service's backends, and the flows to the service, most recent first. */
-    ServiceCallers(ServicesReply.Service service, Set<String> hosts, List<RecentFlow> flows) {
+    /** Takes the nodes that run or have run the service's backends, and the flows to the service, most recent first. */
+    ServiceCallers(
+            ServicesReply.Service service,
+            Set<String> hosts,
+            List<RecentFlow> flows,
+            Function<RecentFlow, Presence> presence) {
         ServiceAccess access = service.access();
         this.service = service;
         this.hosts = hosts;
-        this.flows = flows;
+        this.presence = presence;
+        this.flows = flows.stream()
+                .filter(flow -> presence.apply(flow) != Presence.REMOVED)
+                .toList();
+        this.ofRemovedCallers = flows.stream()
+                .filter(flow -> presence.apply(flow) == Presence.REMOVED)
+                .toList();
         this.rules = access == null
                 ? List.of()
                 : access.allowFrom().stream().map(AccessRule::parse).toList();
@@ -73,14 +95,11 @@ final class ServiceCallers {
      * Returns the state of the service and the suggested command.
      *
      * @param isComplete whether the flows have no known gaps
-     * @param silent the nodes whose flows are missing
+     * @param silent the nodes of the service's current backends whose flows are missing
      */
-    ServiceMapReply.Service describe(boolean isComplete, Set<String> silent, Instant now) {
+    ServiceMapReply.Service describe(boolean isComplete, List<String> silent, Instant now) {
         var notes = new ArrayList<String>();
-        note(
-                notes,
-                "Calls are unknown, because these nodes of its backends have not reported: ",
-                hosts.stream().filter(silent::contains));
+        note(notes, "Calls are unknown, because these nodes of its backends have not reported: ", silent.stream());
         if (!notes.isEmpty()) {
             return described(isRefusing(now) ? "refusing-some" : "incomplete", "", notes);
         }
@@ -124,6 +143,10 @@ final class ServiceCallers {
                 "Left out, because rules do not trust their names: ",
                 names(unadmitted, flow -> flow.rule().isEmpty()));
         note(notes, "Left out: the temporary endpoints ", names(calls, ServiceCallers::isTemporary));
+        note(
+                notes,
+                "Left out: the removed services ",
+                names(ofRemovedCallers, flow -> needsRule(flow) && !isAdmitted(flow)));
         note(notes, "Left out: the port scans of ", names(flows, RecentFlow::isScan));
         note(
                 notes,
@@ -245,7 +268,9 @@ final class ServiceCallers {
     }
 
     private String state(Instant now) {
-        boolean hasServed = outcomes().anyMatch(flow -> hasSucceeded(flow) && !wouldBeDenied(flow));
+        boolean hasServed = outcomes()
+                .filter(flow -> isRecent(flow, now) || presence.apply(flow) == Presence.LIVE)
+                .anyMatch(flow -> hasSucceeded(flow) && !wouldBeDenied(flow));
         if (isRefusing(now)) {
             return hasServed ? "refusing-some" : "refusing-all";
         }
@@ -255,9 +280,13 @@ final class ServiceCallers {
     /** A service refuses through its rules and its list of ports. Having no backend, or a lost packet, is no refusal. */
     private boolean isRefusing(Instant now) {
         return outcomes()
-                .filter(flow -> flow.last().isAfter(now.minus(RECENT)))
+                .filter(flow -> isRecent(flow, now))
                 .anyMatch(flow -> flow.verdict() == FlowVerdict.PORT_NOT_OFFERED
                         || flow.verdict() == FlowVerdict.DENIED && wouldBeDenied(flow));
+    }
+
+    private static boolean isRecent(RecentFlow flow, Instant now) {
+        return flow.last().isAfter(now.minus(RECENT));
     }
 
     /** Returns the latest call of each caller. Only the caller's node sees one to a port that is not offered. */

@@ -8,8 +8,6 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,11 +31,6 @@ public sealed interface ControlPlane permits StandaloneControlPlane, SwarmContro
     NetworksReply removeNetwork(String name, boolean force) throws IOException;
 
     List<ServicesReply.Service> services() throws IOException;
-
-    /** Returns the nodes of each service's current and remembered tasks, by service ID. Only a manager knows them. */
-    default Map<String, Set<String>> taskNodes() throws IOException {
-        return Map.of();
-    }
 
     ServicesReply.Service service(@Nullable String network, String name) throws IOException;
 

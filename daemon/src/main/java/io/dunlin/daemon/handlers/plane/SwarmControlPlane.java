@@ -12,13 +12,9 @@ import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmService;
-import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The control plane of a swarm node. Changes are committed to the cluster state by the managers, and apply to all nodes. */
@@ -54,16 +50,6 @@ public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetwork
     @Override
     public List<ServicesReply.Service> services() throws IOException {
         return swarm().services().stream().map(this::describeWithLocalPorts).toList();
-    }
-
-    @Override
-    public Map<String, Set<String>> taskNodes() throws IOException {
-        if (!control.isManager()) {
-            return Map.of();
-        }
-        return swarm().allTasks().stream()
-                .collect(Collectors.groupingBy(
-                        SwarmTask::serviceId, Collectors.mapping(SwarmTask::node, Collectors.toSet())));
     }
 
     @Override

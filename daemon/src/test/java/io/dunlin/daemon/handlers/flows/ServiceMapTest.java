@@ -42,7 +42,12 @@ class ServiceMapTest {
     private Map<String, Set<String>> taskNodes = Map.of();
     private Map<String, String> missing = Map.of();
     private Set<String> withholding = Set.of();
-    private Set<String> networks = Set.of("shop");
+    private Map<String, Set<String>> taskHistory = Map.of();
+    private Map<String, Set<String>> endpoints = Map.of();
+
+    /** The networks in which a caller counts as removed, because the only known service is DB. */
+    private Set<String> networks = Set.of();
+
     private Instant now = START;
 
     private record Side(String endpoint, String node, List<String> services, IpAddress address, boolean isNameTrusted)
@@ -128,7 +133,7 @@ class ServiceMapTest {
                 Map.of(),
                 List.of(new ServicesReply.Network("ops", List.of(), List.of())),
                 rules.length == 0 ? null : new ServiceAccess(List.of(rules), "enforce", 0, 0));
-        var view = new ServiceMap.View(List.of(db), networks, taskNodes, withholding, 1);
+        var view = new ServiceMap.View(List.of(db), networks, endpoints, taskNodes, taskHistory, withholding, 1);
         return ServiceMap.of(new Report(flows, missing, warnings, START), view, now);
     }
 
@@ -209,7 +214,7 @@ class ServiceMapTest {
                 .containsExactly(
                         "Left out, because no node of a backend has reported them: outside:5432/tcp, web:5432/tcp.");
 
-        taskNodes = Map.of("id", Set.of("x"));
+        taskHistory = Map.of("id", Set.of("x"));
         assertThat(db().command()).endsWith(" --allow-from api:5432/tcp,outside:5432/tcp");
     }
 
@@ -321,12 +326,83 @@ class ServiceMapTest {
 
     @Test
     void anUnknownServiceIsRemovedOnlyIfAllServicesOfItsNetworkAreKnown() {
+        networks = Set.of("shop");
         call("api:5432/tcp", ALLOWED);
         assertThat(map().calls().getFirst().from().removed()).isTrue();
         assertThat(map().calls().getFirst().to().removed()).isFalse();
 
         networks = Set.of();
         assertThat(map().calls().getFirst().from().removed()).isFalse();
+    }
+
+    @Test
+    void aRemovedCallerIsNeitherServedNorRefusedAndGetsNoRule() {
+        networks = Set.of("ops");
+        call("old:5432/tcp", ALLOWED, "ops");
+        call("thief:5432/tcp", DENIED, "ops");
+        assertThat(db("old").state()).isEqualTo("idle");
+        assertThat(db("old").command()).isEmpty();
+        assertThat(db("old").notes()).containsExactly("Left out: the removed services thief.");
+
+        call("web:5432/tcp", DENIED);
+        assertThat(db("old").state()).isEqualTo("refusing-all");
+        assertThat(db("old").command()).endsWith(" --allow-from-add web:5432/tcp");
+    }
+
+    @Test
+    void aDetachedCallerIsServedForFiveMinutesAndKeepsItsRule() {
+        call("endpoint=backup:5432/tcp", ALLOWED);
+        call("web:5432/tcp", DENIED);
+        endpoints = Map.of("shop", Set.of("web.1"));
+        assertThat(db("endpoint=backup").state()).isEqualTo("refusing-some");
+
+        now = now.plusSeconds(301);
+        call("web:5432/tcp", DENIED);
+        assertThat(db("endpoint=backup").state()).isEqualTo("refusing-all");
+        assertThat(db("web").command()).endsWith(" --allow-from-add endpoint=backup:5432/tcp");
+
+        endpoints = Map.of("shop", Set.of("web.1", "backup"));
+        assertThat(db("endpoint=backup").state()).isEqualTo("refusing-some");
+    }
+
+    @Test
+    void aRemovedServiceIsOnePartyInAllItsNetworks() {
+        networks = Set.of("shop", "ops");
+        call("api:5432/tcp", ALLOWED, "ops");
+        call("api:5432/tcp", ALLOWED);
+
+        assertThat(map().calls())
+                .singleElement()
+                .satisfies(call -> assertThat(call.networks()).containsExactly("ops", "shop"));
+    }
+
+    @Test
+    void callsThatTheTargetsNodeHasNotReportedAreUnknown() {
+        call("api:5432/tcp", SENT, "on-x");
+        call("api:8125/udp", SENT, "on-x", "silent");
+
+        assertThat(counts()).hasSize(2).containsOnly("unknown: 0 passed, 0 refused, 0 unanswered");
+        assertThat(map().calls()).allMatch(call -> call.unknownCalls() == 1);
+    }
+
+    @Test
+    void aCallThatBothNodesHaveReportedIsNotUnknown() {
+        call("api:5432/tcp", DENIED, "on-x", "by-x");
+        call("api:5432/tcp", SENT, "on-x");
+
+        assertThat(counts()).containsExactly("denied: 0 passed, 1 refused, 0 unanswered");
+        assertThat(map().calls().getFirst().unknownCalls()).isZero();
+    }
+
+    @Test
+    void onlyTheNodesOfCurrentBackendsMakeAServiceIncomplete() {
+        call("api:5432/tcp", ALLOWED);
+        missing = Map.of("x", "no answer in time");
+        taskHistory = Map.of("id", Set.of("x"));
+        assertThat(db().state()).isEqualTo("serving");
+
+        taskNodes = taskHistory;
+        assertThat(db().state()).isEqualTo("incomplete");
     }
 
     @Test
