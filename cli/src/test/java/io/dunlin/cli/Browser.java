@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -24,9 +25,10 @@ import org.junit.jupiter.api.Assumptions;
  * lab stops them. With {@code -Ddunlin.screenshots=DIR}, screenshots are saved there. Not thread-safe.
  */
 final class Browser {
-    // WebDriver's codes of keys. Control stays pressed until the end of the text.
+    // WebDriver's codes of keys. Shift and Control stay pressed until the end of the text.
     static final String TAB = "\uE004";
     static final String ENTER = "\uE007";
+    static final String SHIFT = "\uE008";
     static final String CONTROL = "\uE009";
     static final String ESCAPE = "\uE00C";
 
@@ -88,7 +90,8 @@ final class Browser {
 
     /** Returns the value of an expression or a promise as text. */
     String evaluate(String expression) {
-        return execute("return Promise.resolve(" + expression + ").then(String)");
+        return execute("return Promise.resolve(" + expression + ").then(String)")
+                .asText();
     }
 
     /** Waits until an expression is true. */
@@ -101,7 +104,7 @@ final class Browser {
                     await new Promise(resolve => setTimeout(resolve, 50));
                   }
                   return '';
-                })()""".formatted(TIMEOUT.toMillis(), expression));
+                })()""".formatted(TIMEOUT.toMillis(), expression)).asText();
         if (!failure.isEmpty()) {
             throw new AssertionError("still false: " + expression + "; " + failure);
         }
@@ -122,15 +125,12 @@ final class Browser {
     /** Presses keys on the element that has the focus. */
     void press(String keys) {
         var actions = new ArrayList<Map<String, String>>();
+        var releases = new ArrayList<Map<String, String>>();
         for (String key : keys.split("", 0)) {
             actions.add(Map.of("type", "keyDown", "value", key));
-            if (!key.equals(CONTROL)) {
-                actions.add(Map.of("type", "keyUp", "value", key));
-            }
+            (key.equals(CONTROL) || key.equals(SHIFT) ? releases : actions).add(Map.of("type", "keyUp", "value", key));
         }
-        if (keys.contains(CONTROL)) {
-            actions.add(Map.of("type", "keyUp", "value", CONTROL));
-        }
+        actions.addAll(releases);
         post(
                 session + "/actions",
                 Map.of("actions", List.of(Map.of("type", "key", "id", "keyboard", "actions", actions))));
@@ -150,14 +150,33 @@ final class Browser {
         devTools("Network.setBlockedURLs", Map.of("urls", patterns));
     }
 
+    /** Answers the loaded page's requests for a resource, such as {@code overview}, in place of the node. */
+    void reply(String resource, int status, String type, String body) {
+        evaluate("""
+                (([resource, status, type, body], next) => {
+                  window.fetch = async (url, options) => url === 'v1/' + resource
+                      ? new Response(body, {status, headers: {'Content-Type': type}})
+                      : next(url, options);
+                })(%s, window.fetch)""".formatted(JSON.<JsonNode>valueToTree(List.of(resource, status, type, body))));
+    }
+
+    /** Saves a PNG image of what is on the screen, if screenshots are wanted. */
+    void screenshot(String name) throws IOException {
+        save(name, Map::of);
+    }
+
     /** Saves a PNG image of an element, if screenshots are wanted. */
     void screenshot(String selector, String name) throws IOException {
+        save(name, () -> {
+            String box = "(scrollTo(0, 0), {...one('" + selector + "').getBoundingClientRect().toJSON(), scale: 1})";
+            return Map.of("captureBeyondViewport", true, "clip", execute("return " + box));
+        });
+    }
+
+    private void save(String name, Supplier<Map<String, ?>> parameters) throws IOException {
         String target = System.getProperty("dunlin.screenshots");
         if (target != null) {
-            String box = evaluate("(scrollTo(0, 0), JSON.stringify({...one('" + selector
-                    + "').getBoundingClientRect().toJSON(), scale: 1}))");
-            JsonNode image = devTools(
-                    "Page.captureScreenshot", Map.of("captureBeyondViewport", true, "clip", JSON.readTree(box)));
+            JsonNode image = devTools("Page.captureScreenshot", parameters.get());
             Files.write(Path.of(target, name + ".png"), image.path("data").binaryValue());
         }
     }
@@ -168,9 +187,8 @@ final class Browser {
         return session + "/element/" + found.elements().next().asText();
     }
 
-    private String execute(String script) {
-        return post(session + "/execute/sync", Map.of("script", PRELUDE + script, "args", List.of()))
-                .asText();
+    private JsonNode execute(String script) {
+        return post(session + "/execute/sync", Map.of("script", PRELUDE + script, "args", List.of()));
     }
 
     private JsonNode devTools(String command, Map<String, ?> parameters) {

@@ -187,7 +187,7 @@ class PageOfSwarmNamespaceTest {
         await(() -> Files.exists(directory.resolve("called")));
 
         browser.click("#tab-calls");
-        awaitRow("^client|store|backend|81/tcp|no answer|.*|0|9|0$");
+        awaitRow("^client|store|backend|81/tcp|no answer|.*|0|9|0|0$");
         List<String> counts = run("flows --all-nodes --service store")
                 .lines()
                 .skip(1)
@@ -206,12 +206,12 @@ class PageOfSwarmNamespaceTest {
         browser.open("?list=errors&network=backend2");
 
         Files.createFile(directory.resolve("fail"));
-        awaitRow("^store.1|backend2|h2|running|.*|1|restarted after a failure");
-        browser.awaitText("#attention", "service backend2/store", "a task has failed in the last five minutes");
+        awaitRow("^store.1|backend2|h2|running|.*|1|restarted; last failure: ended with exit code 3");
+        browser.awaitText("#attention", "service backend2/store", "failed in the last five minutes", "exit code 3");
 
         Files.createFile(directory.resolve("fail"));
         awaitRow("^store.1|backend2|h2|running|.*|2|.*exit code 3");
-        browser.awaitText("#attention", "service backend2/store", "crash loop");
+        browser.awaitText("#attention", "service backend2/store", "crash loop", "exit code 3", "Show the task errors");
 
         // The network backend has a service of this name too.
         String command = copy("#attention");
@@ -320,8 +320,102 @@ class PageOfSwarmNamespaceTest {
         browser.awaitText("#health", "Healthy");
     }
 
+    private static String keepCalling(String... targets) {
+        return "while :; do for to in " + String.join(" ", targets)
+                + "; do busybox nc -w 1 $to 80 </dev/null; done; sleep 1; done";
+    }
+
+    /** Runs a check while the worker is cut off, and the page knows that its flows are missing. */
+    private void withoutTheWorker(Runnable check) {
+        lab.ip("h2", "link", "set", NamespaceLab.UNDERLAY, "down");
+        try {
+            browser.awaitText("#calls-warnings", "the flows of node h2 are missing");
+            check.run();
+        } finally {
+            lab.ip("h2", "link", "set", NamespaceLab.UNDERLAY, "up");
+        }
+        browser.awaitTrue("text('#calls-warnings') === ''");
+    }
+
     @Test
     @Order(Order.DEFAULT + 2)
+    void theOldCallsOfARemovedServiceDoNotHideThatAllCallersAreRefused() {
+        create("backend shop h2 --detach", SERVE);
+        create("backend former h2 --detach", keepCalling("shop"));
+        create("backend current h2 --detach", keepCalling("shop"));
+        browser.open("?service=backend/shop").awaitText("#rules", "--allow-from current:80/tcp,former:80/tcp");
+
+        run("service rm former");
+        run("service update shop --detach --allow-from former");
+
+        browser.awaitText("#attention", "service backend/shop", "it refuses all its callers");
+        assertThat(run("flows --suggest-rules --service shop --json")).contains("refusing-all");
+        run("service rm shop current");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
+    void theSuggestedRulesLeaveOutARemovedCaller() {
+        create("backend safe h2 --detach --allow-from nobody", SERVE);
+        create("backend thief h2 --detach", keepCalling("safe"));
+        create("backend owner h2 --detach", keepCalling("safe"));
+        browser.open("?service=backend/safe").awaitText("#rules", "owner:80/tcp,thief:80/tcp");
+
+        run("service rm thief");
+
+        browser.awaitText(".box.removed", "thief");
+        assertThat(browser.evaluate("text('#rules code')")).endsWith(" owner:80/tcp");
+        assertThat(run("flows --suggest-rules --service safe")).doesNotContain("thief:80");
+        run("service rm safe owner");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
+    void aRemovedServiceInTwoNetworksHasOneBox() {
+        create("backend left h2 --detach", SERVE);
+        create("backend2 right h2 --detach", SERVE);
+        create("backend bridge h2 --detach --network backend2", keepCalling("left", "right"));
+        browser.open("?q=bridge").awaitText("#calls .name", "left", "right");
+
+        run("service rm bridge left right");
+
+        browser.awaitTrue("all('.box').every(it => it.matches('.removed'))");
+        assertThat(browser.evaluate("text('#calls .name')").lines())
+                .containsExactlyInAnyOrder("bridge", "left", "right");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 3)
+    void theCallsToANodeThatHasNotReportedAreNeitherPassedNorRefused() {
+        create("backend till h2 --detach", SERVE);
+        create("backend clerk h1 --detach", keepCalling("till"));
+        browser.open("?service=backend/till&list=calls");
+        awaitRow("^clerk|till|backend|80/tcp|allowed|");
+        run("service update till --detach --allow-from nobody");
+        awaitRow("^clerk|till|backend|80/tcp|denied|");
+
+        withoutTheWorker(() -> assertThat(browser.evaluate(
+                        "['Passed', 'Refused', 'Unknown'].map(title => text(`.rows [data-title=${title}]`))"))
+                .matches("0,0,[1-9]\\d*"));
+        run("service rm till clerk");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 3)
+    void aNodeThatABackendHasLeftDoesNotMakeItsServiceIncomplete() {
+        create("backend nomad h2 --detach", SERVE);
+        browser.open("?service=backend/nomad&list=endpoints");
+        awaitRow("^nomad.*|h2|.*healthy");
+        run("service update nomad --detach=false --constraint-rm node.hostname==h2 --constraint-add node.hostname==h1");
+        awaitRow("^nomad.*|h1|.*healthy");
+
+        withoutTheWorker(
+                () -> assertThat(browser.evaluate("text('#rules .state')")).isEqualTo("no rules"));
+        run("service rm nomad");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 4)
     void aLostQuorumAndARestartKeepTheLastKnownState() throws IOException {
         run("node promote h2");
         browser.open("?list=networks").awaitText("#manager-count, .rows", "2 of 2 reachable", "backend2");

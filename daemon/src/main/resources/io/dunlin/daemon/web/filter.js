@@ -3,10 +3,11 @@
 // Each item of the view model has a set of relations, such as "node=host1" or "service=shop/db". Selecting a thing shows
 // exactly the items that have its relation.
 
-import {write} from './dom.js';
+import {html, set, write} from './dom.js';
 
 const KINDS = {node: 'Node', network: 'Network', service: 'Service', endpoint: 'Endpoint', outside: 'Published ports of', unknown: 'Unassigned addresses of'};
 
+const header = document.querySelector('header');
 const input = document.getElementById('search');
 const chip = document.getElementById('selected');
 let listener = () => {};
@@ -29,6 +30,27 @@ export function openList(list) {
   change({list}, 'replaceState');
 }
 
+/** Creates a link to a filter. It leads to the lists without reloading the page, which would empty the chart. */
+export function makeLink(text) {
+  const link = html('a', {}, text);
+  link.addEventListener('click', event => {
+    if (!event.ctrlKey && !event.metaKey && !event.shiftKey) {
+      event.preventDefault();
+      change(link.filter, 'pushState');
+      document.getElementById('lists').focus();
+      revealFocus();
+    }
+  });
+  return link;
+}
+
+/** Points a link from makeLink to a filter, or hides it if there is none. */
+export function drawLink(link, target) {
+  link.filter = target;
+  link.hidden = !target;
+  set(link, 'href', target && urlOf(target));
+}
+
 export function onFilter(action) {
   listener = action;
 }
@@ -36,8 +58,27 @@ export function onFilter(action) {
 function change(changes, historyMethod) {
   Object.assign(filter, changes);
   show();
-  const parameters = [split(filter.selected), ['q', filter.search], ['list', filter.list]].filter(([, value]) => value);
-  history[historyMethod](null, '', location.pathname + (parameters.length ? '?' + new URLSearchParams(parameters) : ''));
+  history[historyMethod](null, '', urlOf(filter));
+  if (document.activeElement.matches(':focus-visible')) { // The filter may have moved it, or made the header taller.
+    revealFocus();
+  }
+}
+
+function urlOf({selected, search, list}) {
+  const parameters = [split(selected), ['q', search], ['list', list]].filter(([, value]) => value);
+  return location.pathname + (parameters.length ? '?' + new URLSearchParams(parameters) : '');
+}
+
+/** Tells the style sheet how much of the screen the header covers. */
+function measureHeader() {
+  document.documentElement.style.setProperty('--header-height', header.offsetHeight + 'px');
+}
+
+function revealFocus() {
+  if (!header.contains(document.activeElement)) {
+    measureHeader();
+    document.activeElement.scrollIntoView({block: 'nearest'});
+  }
 }
 
 function split(relation) {
@@ -65,7 +106,11 @@ function show() {
   listener();
 }
 
-input.addEventListener('input', () => change({search: input.value}, 'replaceState'));
+new ResizeObserver(measureHeader).observe(header);
+input.addEventListener('input', () => {
+  change({search: input.value}, 'replaceState');
+  scrollTo(0, 0); // The results are at the top.
+});
 chip.addEventListener('click', () => choose(filter.selected));
 window.addEventListener('popstate', readUrl);
 document.addEventListener('keydown', event => {

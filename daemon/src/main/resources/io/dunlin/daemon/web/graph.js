@@ -4,35 +4,55 @@ import {compare} from './text.js';
 
 export const BOX = {width: 156, height: 58};
 const MARGIN = 8;
-const COLUMN_GAP = {min: 130, max: 210};
+const MIN_COLUMN_GAP = 130;
 const ROW_GAP = 92;
-const CHARACTER_WIDTH = 6.8;
+const BOX_GAP = 44;
+const LABEL_HEIGHT = 18;
+
+/** The factors by which the vertical gaps grow until every label has a place. */
+const STRETCHES = [1, 1.5, 2.2, 3];
 
 /** The sideways offsets with which an arrow tries to pass the boxes in its way, and the places that its label tries. */
 const BOWS = [0, 50, -50, 100, -100, 150, -150, 210, -210];
-const LABEL_PLACES = [0.5, 0.38, 0.62, 0.28, 0.72, 0.2, 0.8];
+const LABEL_PLACES = Array.from({length: 29}, (_, i) => 0.5 + Math.ceil(i / 2) * (i % 2 ? -0.03 : 0.03));
 
 /**
- * Sets x and y of each box to its center, and path and at of each arrow to its curve and the center of its label. The
- * layers run from left to right if they fit, and otherwise from top to bottom.
+ * Sets x and y of each box to its center, and path and at of each arrow to its curve and the rectangle of its label. The
+ * layers run from left to right if they fit, and otherwise from top to bottom. A label never overlaps another or a box:
+ * in a graph that is too dense for all, at is null for some of the last arrows.
  *
- * @param arrows objects with a label, whose from and to are different boxes
+ * @param arrows objects with a labelWidth, whose from and to are different boxes
  * @return the height of the drawing
  */
 export function layOutGraph(boxes, arrows, width) {
   const layers = layered(boxes, arrows);
-  const isWide = layers.length * (BOX.width + COLUMN_GAP.min) - COLUMN_GAP.min + 2 * MARGIN <= width;
-  const height = isWide ? placeColumns(layers, width) : placeRows(layers, width);
-  const taken = boxes.map(box => ({...box, ...BOX}));
-  for (const arrow of arrows) {
-    const curves = BOWS.map(bow => curve(arrow, arrows, isWide, bow));
-    const points = best(curves, each => obstacles(each, boxes, width, height));
-    const labels = LABEL_PLACES.map(t => label(pointAt(points, t), arrow.label, width));
-    arrow.at = best(labels, each => taken.filter(other => overlap(each, other)).length);
-    arrow.path = `M${points[0].x} ${points[0].y}C${points.slice(1).map(({x, y}) => x + ' ' + y).join(' ')}`;
-    taken.push(arrow.at);
+  const gap = Math.max(MIN_COLUMN_GAP, ...arrows.map(arrow => arrow.labelWidth + 4 * MARGIN));
+  const isWide = layers.length * (BOX.width + gap) - gap + 2 * MARGIN <= width;
+  let height = 0;
+  for (const stretch of STRETCHES) {
+    height = isWide ? placeColumns(layers, width, 2 * gap, stretch) : placeRows(layers, width, stretch);
+    const curves = arrows.map(arrow => best(BOWS.map(bow => curve(arrow, arrows, isWide, bow)), each => obstacles(each, boxes, width, height)));
+    curves.forEach(([start, ...rest], i) => arrows[i].path = `M${start.x} ${start.y}C${rest.map(({x, y}) => x + ' ' + y).join(' ')}`);
+    placeLabels(arrows, curves, boxes, width);
+    if (arrows.every(arrow => arrow.at)) {
+      break;
+    }
   }
   return height;
+}
+
+/** Puts each label on a free part of its curve, where it hides the fewest other curves. */
+function placeLabels(arrows, curves, boxes, width) {
+  const taken = boxes.map(({x, y}) => ({x, y, width: BOX.width + 2 * MARGIN, height: BOX.height + 2 * MARGIN}));
+  const traces = curves.map(points => Array.from({length: 41}, (_, i) => ({...pointAt(points, i / 40), width: 4, height: 4})));
+  arrows.forEach((arrow, i) => {
+    const free = LABEL_PLACES.map(t => label(pointAt(curves[i], t), arrow.labelWidth, width))
+      .filter(each => !taken.some(other => overlap(each, other)));
+    arrow.at = best(free, each => traces.filter((trace, other) => other !== i && trace.some(point => overlap(each, point))).length) ?? null;
+    if (arrow.at) {
+      taken.push({...arrow.at, width: arrow.at.width + 6, height: LABEL_HEIGHT + 6});
+    }
+  });
 }
 
 function best(candidates, cost) {
@@ -68,9 +88,9 @@ function mean(values) {
   return values.length ? values.reduce((sum, value) => sum + value) / values.length : 1;
 }
 
-function placeColumns(layers, width) {
-  const height = Math.max(3, ...layers.map(layer => layer.length)) * (BOX.height + 44);
-  const step = Math.min(BOX.width + COLUMN_GAP.max, (width - 2 * MARGIN - BOX.width) / Math.max(1, layers.length - 1));
+function placeColumns(layers, width, maxGap, stretch) {
+  const height = Math.max(3, ...layers.map(layer => layer.length)) * (BOX.height + Math.round(BOX_GAP * stretch));
+  const step = Math.min(BOX.width + maxGap, (width - 2 * MARGIN - BOX.width) / Math.max(1, layers.length - 1));
   layers.forEach((layer, column) => layer.forEach((box, i) => {
     box.x = Math.round(width / 2 + (column - (layers.length - 1) / 2) * step);
     box.y = Math.round((i + 0.5) * height / layer.length);
@@ -78,14 +98,15 @@ function placeColumns(layers, width) {
   return height;
 }
 
-function placeRows(layers, width) {
+function placeRows(layers, width, stretch) {
+  const gap = Math.round(ROW_GAP * stretch);
   const perRow = Math.max(1, Math.floor(width / (BOX.width + 2 * MARGIN)));
   const rows = layers.flatMap(layer => Array.from({length: Math.ceil(layer.length / perRow)}, (_, i) => layer.slice(i * perRow, (i + 1) * perRow)));
   rows.forEach((boxes, row) => boxes.forEach((box, i) => {
     box.x = Math.round((i + 0.5) * width / boxes.length);
-    box.y = MARGIN + BOX.height / 2 + row * (BOX.height + ROW_GAP);
+    box.y = MARGIN + BOX.height / 2 + row * (BOX.height + gap);
   }));
-  return rows.length * (BOX.height + ROW_GAP) - ROW_GAP + 2 * MARGIN;
+  return rows.length * (BOX.height + gap) - gap + 2 * MARGIN;
 }
 
 /** Returns the four points of a Bézier curve between the facing sides of two boxes. */
@@ -116,9 +137,8 @@ function obstacles(points, boxes, width, height) {
     .length;
 }
 
-function label({x, y}, text, available) {
-  const width = text.length * CHARACTER_WIDTH;
-  return {x: Math.round(Math.max(width / 2, Math.min(available - width / 2, x))), y: Math.round(y), width, height: 16};
+function label({x, y}, width, available) {
+  return {x: Math.round(Math.max(width / 2, Math.min(available - width / 2, x))), y: Math.round(y), width, height: LABEL_HEIGHT};
 }
 
 function overlap(one, other) {

@@ -2,7 +2,8 @@
 
 import {drawCommand, makeCommand} from './command.js';
 import {html, reconcile, set, write} from './dom.js';
-import {calls, node, NOT_RESPONDING, swarm} from './sources.js';
+import {drawLink, makeLink} from './filter.js';
+import {calls, node, swarm} from './sources.js';
 import {ago, counted, integer} from './text.js';
 
 /** The number of problems that are listed until the user asks for all. */
@@ -49,7 +50,7 @@ function describeAge({title, data, receivedAt}) {
 
 function verdict(problems) {
   if (node.isStale) {
-    return [node.error === NOT_RESPONDING ? 'bad' : 'waits', node.error || 'Waiting for the node…'];
+    return [node.error ? 'bad' : 'waits', node.error || 'Waiting for the node…'];
   }
   if (problems.length) {
     return [problems[0].level, counted(problems.length, 'problem needs', 'problems need') + ' attention'];
@@ -60,12 +61,19 @@ function verdict(problems) {
 function drawProblems(items) {
   at('all-problems').hidden = items.length <= MAX_PROBLEMS;
   write(at('all-problems'), showsAll ? 'Show fewer problems' : `Show all ${integer(items.length)} problems`);
-  // A problem with a command keeps its element when its text changes, because the button may have the focus.
-  const key = item => JSON.stringify([item.what, item.kind, item.command || item.why]);
-  reconcile(at('attention'), showsAll ? items : items.slice(0, MAX_PROBLEMS), key, () => html('li', {}, html('strong'), html('span'), makeCommand()), (element, item) => {
+  // A problem with a command or a link keeps its element when its text changes, because they may have the focus.
+  const key = item => JSON.stringify([item.what, item.kind, item.command || item.errorsOf || item.why]);
+  reconcile(at('attention'), showsAll ? items : items.slice(0, MAX_PROBLEMS), key, makeProblem, (element, item) => {
+    const [what, why, cause, link, command] = element.children;
     set(element, 'class', item.level);
-    write(element.children[0], item.what);
-    write(element.children[1], item.why);
-    drawCommand(element.children[2], item.command ?? '');
+    write(what, item.what);
+    write(why, item.why);
+    write(cause, item.cause ?? '');
+    drawLink(link, item.errorsOf && {selected: item.errorsOf, search: '', list: 'errors'});
+    drawCommand(command, item.command ?? '');
   });
+}
+
+function makeProblem() {
+  return html('li', {}, html('strong'), html('span'), html('p', {class: 'cause'}), makeLink('Show the task errors'), makeCommand());
 }

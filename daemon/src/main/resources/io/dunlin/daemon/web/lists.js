@@ -1,9 +1,9 @@
 // Shows the data of the map as sortable tables, which are also accessible by keyboard and screen reader.
 
 import {html, reconcile, set, write} from './dom.js';
-import {filter, isShown, openList} from './filter.js';
+import {choose, filter, isShown, openList} from './filter.js';
 import {NO_SWARM} from './model.js';
-import {accessText, ago, bits, compare, counted, integer, milliseconds, partyText, pathText, portText, shortImage, verdictText} from './text.js';
+import {accessText, ago, bits, compare, counted, integer, milliseconds, partyText, pathText, portText, shortImage, someOf, verdictText} from './text.js';
 
 /** The maximum number of rows in a table. More make a page that is redrawn every second slow to use. */
 const MAX_ROWS = 500;
@@ -20,9 +20,10 @@ const column = (title, text, {by = text, full = text, state = null, isNumber = f
 const inSwarm = swarm => swarm.role !== 'none';
 const onManager = swarm => swarm.role === 'manager';
 
+/** A click on a row selects its "relation", if the list has one. */
 const LISTS = [
   {
-    id: 'services', title: 'Services', items: now => now.services, key: row => row.key,
+    id: 'services', title: 'Services', items: now => now.services, key: row => row.key, relation: row => 'service=' + row.key,
     keywords: row => row.backends?.map(backend => backend.name) ?? [],
     columns: [
       column('Name', row => row.name),
@@ -31,11 +32,11 @@ const LISTS = [
       column('Update', row => row.updateText, {state: row => row.update?.state ?? '', when: onManager}),
       column('Published', row => row.published, {when: inSwarm}),
       column('Network', row => row.networks.join(', '), {color: row => row.color}),
+      column('Nodes', row => someOf(row.nodes), {full: row => row.nodes.join(', ')}),
       column('Address', row => row.vips.join(', ') || row.mode),
       column('Ports', row => row.ports.join(', ') || 'all', {when: swarm => !onManager(swarm)}),
       column('Backends', row => row.backends ? `${row.healthy} of ${row.backends.length} healthy` : '', {by: row => row.healthy, state: row => serviceState(row)}),
       column('Access', row => row.callers ? accessText(row.callers) : '', {state: row => row.callers?.state ?? ''}),
-      column('Connections', row => row.backends ? integer(row.connections) : '', {by: row => row.connections, isNumber: true}),
     ],
   },
   {
@@ -50,6 +51,7 @@ const LISTS = [
       column('Passed', row => integer(row.passedCalls), {by: row => row.passedCalls, isNumber: true}),
       column('Unanswered', row => integer(row.unansweredCalls), {by: row => row.unansweredCalls, isNumber: true}),
       column('Refused', row => integer(row.refusedCalls), {by: row => row.refusedCalls, isNumber: true}),
+      column('Unknown', row => integer(row.unknownCalls), {by: row => row.unknownCalls, isNumber: true}),
     ],
   },
   {
@@ -62,11 +64,12 @@ const LISTS = [
       column('State', row => row.state, {state: row => row.state}),
       column('Since', row => ago(row.since), {by: row => -Date.parse(row.since)}),
       column('Failures', row => integer(row.failures), {by: row => row.failures, isNumber: true}),
-      column('Error', row => row.why || 'restarted after a failure'),
+      column('Error', row => row.why || 'unknown: see overlay-node service logs'),
     ],
   },
   {
-    id: 'nodes', title: 'Nodes', items: now => now.hosts, key: row => row.name,
+    id: 'nodes', title: 'Nodes', items: now => now.hosts, key: row => row.name, relation: row => 'node=' + row.name,
+    keywords: row => row.services,
     columns: [
       column('Name', row => row.name),
       column('State', row => row.isSelf ? 'this node' : row.state, {state: row => row.state}),
@@ -83,7 +86,7 @@ const LISTS = [
     ],
   },
   {
-    id: 'endpoints', title: 'Endpoints', items: now => now.endpoints, key: row => row.key,
+    id: 'endpoints', title: 'Endpoints', items: now => now.endpoints, key: row => row.key, relation: row => `endpoint=${row.network}/${row.name}`,
     columns: [
       column('Name', row => row.name),
       column('Network', row => row.network, {color: row => row.color}),
@@ -96,7 +99,7 @@ const LISTS = [
     ],
   },
   {
-    id: 'networks', title: 'Networks', items: now => now.networks, key: row => row.name,
+    id: 'networks', title: 'Networks', items: now => now.networks, key: row => row.name, relation: row => 'network=' + row.name,
     columns: [
       column('Name', row => row.name, {color: row => row.color}),
       column('VNI', row => String(row.vni), {by: row => row.vni, isNumber: true}),
@@ -136,6 +139,8 @@ function roleText(member) {
   return !member ? '' : member.managerStatus ? 'manager, ' + member.managerStatus : 'worker';
 }
 
+const card = document.getElementById('lists');
+const total = document.getElementById('found');
 const tabs = document.getElementById('tabs');
 const panel = document.getElementById('panel');
 const head = html('div', {role: 'row', class: 'head'});
@@ -152,13 +157,16 @@ let sortedBy = 0;
 let isDescending = false;
 let redraw = () => {};
 
+/** The search for which the user has chosen the open list. For any other, a list with results opens instead of an empty one. */
+let chosenFor = filter.list ? filter.search : '';
+
 /** The width in pixels that the open list has needed as a table. In less, each row becomes a block of labeled values. */
 let neededWidth = 0;
 
 for (const list of LISTS) {
   list.count = html('span', {class: 'number'});
   list.tab = html('button', {type: 'button', role: 'tab', id: 'tab-' + list.id, 'aria-controls': 'panel'}, list.title + ' ', list.count);
-  list.tab.addEventListener('click', () => openList(list.id));
+  list.tab.addEventListener('click', () => chooseList(list));
   tabs.append(list.tab);
 }
 tabs.addEventListener('keydown', event => {
@@ -166,10 +174,15 @@ tabs.addEventListener('keydown', event => {
   if (step) {
     const visible = LISTS.filter(list => !list.tab.hidden);
     const next = visible[(visible.indexOf(shown) + step + visible.length) % visible.length];
-    openList(next.id);
+    chooseList(next);
     next.tab.focus();
   }
 });
+
+function chooseList(list) {
+  chosenFor = filter.search;
+  openList(list.id);
+}
 
 function showHead() {
   columns = columnsOf(shown);
@@ -212,18 +225,20 @@ function markSorted() {
 /** Redraws the tables with the rows that the filter selects. */
 export function drawLists(now) {
   redraw = () => drawLists(now);
-  const chosen = listed(filter.list);
-  const open = chosen && (chosen.when?.(now.swarm) ?? true) ? chosen : listed(inSwarm(now.swarm) ? 'services' : 'endpoints');
-  const hasNewHead = open !== shown || now.swarm.role !== swarm.role;
-  [shown, swarm] = [open, now.swarm];
-  if (hasNewHead) {
-    showHead();
-  }
+  const hasNewRole = now.swarm.role !== swarm.role;
+  swarm = now.swarm;
   for (const list of LISTS) {
     const searched = filter.search ? columnsOf(list) : [];
     list.found = list.items(now).filter(row => isShown(row, searched.map(each => each.full(row)), list.keywords?.(row) ?? []));
     write(list.count, integer(list.found.length));
   }
+  const open = listToOpen();
+  if (open !== shown || hasNewRole) {
+    shown = open;
+    showHead();
+  }
+  write(total, filter.search ? counted(LISTS.reduce((sum, list) => sum + list.found.length, 0), 'result') : '');
+  placeCard();
   const {by} = columns[sortedBy];
   const order = (one, other) => typeof by(one) === 'number' ? by(one) - by(other) : compare(by(one), by(other));
   const sorted = shown.found.sort((one, other) => (isDescending ? order(other, one) : order(one, other)) || compare(shown.key(one), shown.key(other)));
@@ -232,6 +247,23 @@ export function drawLists(now) {
   write(nothing, sorted.length || note ? note : describeEmpty(now));
   nothing.hidden = !nothing.textContent;
   fit();
+}
+
+function listToOpen() {
+  const wanted = listed(filter.list);
+  const chosen = wanted && (wanted.when?.(swarm) ?? true) ? wanted : listed(inSwarm(swarm) ? 'services' : 'endpoints');
+  const yields = filter.search && filter.search !== chosenFor && chosen.found.length === 0;
+  return yields && LISTS.find(list => list.found.length) || chosen;
+}
+
+/** Puts the lists first during a search, and otherwise last. The element moves, so that the order of Tab follows. */
+function placeCard() {
+  const main = card.parentElement;
+  if (card !== (filter.search ? main.firstElementChild : main.lastElementChild)) {
+    const focused = document.activeElement;
+    main.insertBefore(card, filter.search ? main.firstElementChild : null);
+    focused.focus({preventScroll: true});
+  }
 }
 
 function describeEmpty(now) {
@@ -249,11 +281,25 @@ function fit() {
   }
 }
 
-function makeRow() {
-  return html('div', {role: 'row'}, ...columns.map(each => html('div', {role: 'cell', 'data-title': each.title, class: each.isNumber ? 'number' : null}, html('span'))));
+function makeRow(row) {
+  const relation = shown.relation?.(row);
+  const content = i => relation && i === 0 ? html('button', {type: 'button'}) : html('span');
+  const element = html('div', {role: 'row'}, ...columns.map((each, i) => html('div', {role: 'cell', 'data-title': each.title, class: each.isNumber ? 'number' : null}, content(i))));
+  if (relation) {
+    element.addEventListener('click', event => {
+      const isSelectingText = event.detail > 0 && !getSelection().isCollapsed && element.contains(getSelection().anchorNode);
+      if (!isSelectingText) {
+        choose(relation);
+      }
+    });
+  }
+  return element;
 }
 
 function drawRow(element, row) {
+  if (shown.relation) {
+    set(element.firstChild.firstChild, 'aria-pressed', String(filter.selected === shown.relation(row)));
+  }
   columns.forEach((each, i) => {
     const text = element.children[i].firstChild;
     write(text, each.text(row));

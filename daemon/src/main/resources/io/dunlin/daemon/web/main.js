@@ -1,6 +1,6 @@
 // Entry point: polls the node once a second and updates every part of the page.
 
-import {drawTraffic} from './chart.js';
+import {drawTraffic, recordTraffic} from './chart.js';
 import {html, reconcile, set, write} from './dom.js';
 import {choose, filter, onFilter} from './filter.js';
 import {drawHealth} from './health.js';
@@ -10,7 +10,7 @@ import {model, NO_CALLS, NO_SWARM} from './model.js';
 import {drawServiceMap} from './services.js';
 import {calls, node, swarm} from './sources.js';
 import {drawSwarm} from './swarm.js';
-import {perSecond, kebabCase, integer, partialText, reachabilityText} from './text.js';
+import {kebabCase, integer, partialText, reachabilityText} from './text.js';
 
 /** How often the age of the data is checked, in milliseconds. A request may hang for much longer. */
 const AGE_INTERVAL = 1000;
@@ -29,7 +29,7 @@ function rebuild() {
   }
   now = latest && model(latest, earlier, swarm.data ?? NO_SWARM, calls.data ?? NO_CALLS);
   if (hasNewSample) {
-    drawTraffic(now.rates);
+    recordTraffic(now.rates);
   }
   draw();
 }
@@ -67,7 +67,6 @@ function drawDrops() {
   const all = Object.entries(now.drops).sort((one, other) => other[1] - one[1]);
   const max = all[0]?.[1] ?? 0;
   const shown = all.slice(0, MAX_DROP_REASONS).map(([reason, count]) => ({reason: kebabCase(reason), count}));
-  write(at('dropped'), perSecond(now.rates.dropped));
   reconcile(at('drops'), shown.length ? shown : [{reason: 'none', count: 0}], item => item.reason, () => html('li', {}, html('span'), html('meter', {min: 0}), html('span', {class: 'number'})), (element, item) => {
     write(element.children[0], item.reason);
     set(element.children[1], 'max', max || 1);
@@ -108,7 +107,10 @@ at('theme').addEventListener('click', () => {
 
 onFilter(draw);
 window.addEventListener('resize', draw);
-setInterval(() => drawHealth(now), AGE_INTERVAL);
+setInterval(() => {
+  drawHealth(now);
+  drawTraffic();
+}, AGE_INTERVAL);
 for (const source of [node, swarm, calls]) {
   source.poll(() => document.hidden || rebuild());
 }

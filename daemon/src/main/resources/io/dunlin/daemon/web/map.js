@@ -60,20 +60,21 @@ function view({left, top, width, height}, availableWidth) {
 
 function makeHost(host) {
   const element = svg('g', {role: 'button', tabindex: 0},
-    svg('circle', {class: 'ground'}), svg('g', {class: 'dots'}), svg('circle', {class: 'hub', r: 9}), svg('text', {class: 'name'}), svg('text', {class: 'count'}));
+    svg('circle', {class: 'ring'}), svg('circle', {class: 'ground'}), svg('g', {class: 'dots'}), svg('circle', {class: 'hub', r: 9}), svg('text', {class: 'name'}), svg('text', {class: 'count'}));
   return onActivate(element, () => choose('node=' + host.name));
 }
 
 function drawHost(element, host, names) {
   const place = layout.byName.get(host.name);
-  const isFound = isShown(host, host.name, host.address, host.state, pathText(host.path)) || host.endpoints.some(isFoundEndpoint);
-  const [ground, dots, , name, count] = element.children;
+  const isFound = isShown(host, host.name, host.address, host.state, pathText(host.path), host.services) || host.endpoints.some(isFoundEndpoint);
+  const [ring, ground, dots, , name, count] = element.children;
   set(element, 'transform', `translate(${Math.round(place.x)} ${Math.round(place.y)})`);
   const role = {leader: 'leader', reachable: 'manager', unreachable: 'manager'}[host.member?.managerStatus];
   const isWell = host.state === 'alive' && host.packets !== 'blocked';
   set(element, 'class', ['host', host.isSelf && 'self', role && 'manager', host.state.replace(' ', '-'), host.packets, !isFound && 'dim'].filter(Boolean).join(' '));
   set(element, 'aria-label', `${host.name}, ${host.isSelf ? 'this node' : host.state}, ${counted(host.endpoints.length, 'endpoint')}: show it in the lists`);
   set(element, 'aria-pressed', String(filter.selected === 'node=' + host.name));
+  set(ring, 'r', Math.round(place.radius + 4 * zoom));
   set(ground, 'r', Math.round(place.radius));
   set(name, 'y', Math.round(place.radius + 3 + 12 * zoom));
   set(count, 'y', Math.round(place.radius + 3 + 24 * zoom));

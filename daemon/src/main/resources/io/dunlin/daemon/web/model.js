@@ -66,6 +66,8 @@ export function model(latest, earlier, overview, serviceMap) {
     socket: stats.socket,
   };
   relate(result);
+  const hosted = Map.groupBy(services.flatMap(({name, nodes}) => nodes.map(node => ({name, node}))), each => each.node);
+  result.hosts.forEach(host => host.services = hosted.get(host.name)?.map(each => each.name) ?? []);
   result.problems = problems(status, result);
   return result;
 }
@@ -95,10 +97,10 @@ function allServices(status, overview, serviceMap, networks) {
     backends: null, ports: [], mode: '', image: '', published: '', replicas: null, update: null,
     ...service,
     key: keyOf(service),
+    nodes: [...new Set([...service.nodes, ...service.backends?.map(backend => backend.node) ?? []])].filter(Boolean).sort(compare),
     callers: callers.get(keyOf(service)),
     color: networks.find(network => network.name === service.network)?.color ?? 'none',
     healthy: service.backends?.filter(backend => backend.state === 'healthy').length ?? 0,
-    connections: service.backends?.reduce((sum, backend) => sum + backend.flows, 0) ?? 0,
     updateText: UPDATE_TEXT[service.update?.state] ?? '',
     isUpdating: Boolean(service.replicas && service.update && !service.update.state.endsWith('completed')),
   }));
@@ -134,7 +136,7 @@ function relate({hosts, networks, services, endpoints, calls, errors}) {
 }
 
 function callLevel({refused, verdict, port}) {
-  return refused ? 'refused' : port === 0 || ['audited', 'no-answer', 'no-backend'].includes(verdict) ? 'doubtful' : 'passed';
+  return refused ? 'refused' : port === 0 || ['audited', 'no-answer', 'no-backend', 'unknown'].includes(verdict) ? 'doubtful' : 'passed';
 }
 
 function backendStates(services) {
@@ -198,22 +200,42 @@ function rates(latest, earlier) {
 function problems(status, {services, errors, swarm}) {
   const subject = service => 'service ' + service.key;
   const bySubject = new Map(services.map(service => [subject(service), service]));
+  const errorsOf = Map.groupBy(errors, error => error.owner);
   const reported = status.problems.map(({kind, subject: what, detail}) => {
     // A detail can quote a user's text, so a command is never taken from it.
-    const command = bySubject.has(what) ? tasksCommand(bySubject.get(what)) : '';
-    const hint = `: see "${command}"`;
-    const level = kind === 'waiting' ? 'poor' : 'bad';
-    return detail.endsWith(hint) ? {level, kind, what, why: detail.slice(0, -hint.length), command} : {level, kind, what, why: detail};
+    const service = bySubject.get(what);
+    const command = service ? tasksCommand(service) : '';
+    const hint = ` see "${command}"`;
+    const hasHint = detail.endsWith(hint);
+    // An old error explains a problem only if the node blames the tasks.
+    const own = service && errorsOf.get(service)?.filter(error => hasHint || error.recent) || [];
+    const problem = {level: kind === 'waiting' ? 'poor' : 'bad', kind, what, ...explanation(own, detail)};
+    return hasHint ? {...problem, why: detail.slice(0, -hint.length).replace(/[:;,]$/, ''), command} : {...problem, why: detail};
   });
   const failed = [...new Set(errors.filter(error => error.recent && error.owner).map(error => error.owner))]
     .filter(service => !reported.some(problem => problem.what === subject(service)))
-    .map(service => ({level: 'poor', kind: 'service', what: subject(service), why: 'a task has failed in the last five minutes', command: tasksCommand(service)}));
+    .map(service => ({level: 'poor', kind: 'service', what: subject(service), why: 'a task has failed in the last five minutes', command: tasksCommand(service), ...explanation(errorsOf.get(service), '')}));
   const refusing = services.filter(service => service.callers?.state === 'refusing-all')
     .map(service => ({level: 'bad', what: subject(service), why: 'it refuses all its callers: see the service map'}));
   // A worker never learns all calls, and says so elsewhere.
   const incomplete = swarm.role !== 'worker' && services.some(service => service.callers?.state === 'incomplete')
     ? [{level: 'poor', what: 'service map', why: 'incomplete: a node with backends has not reported its calls'}] : [];
   return [...reported, ...failed, ...refusing, ...incomplete];
+}
+
+/**
+ * Returns the cause of a service's problem, unless its text has it already, and the relation that selects its task errors.
+ *
+ * @param errors the service's task errors, the latest first
+ */
+function explanation(errors, text) {
+  const latest = errors.find(error => error.why);
+  // What surrounds the cause changes with every restart, and is in the list of task errors.
+  const cause = latest?.why.replace(/^[^;]*; last( failure)?: |; restarting in \d+ ms$/g, '');
+  return {
+    cause: cause && !text.includes(cause) ? `${latest.name} on ${latest.node}: ${cause}` : '',
+    errorsOf: errors.length ? 'service=' + errors[0].owner.key : '',
+  };
 }
 
 /** Returns the command that lists a service's tasks, or an empty string if a shell would interpret a name. */

@@ -12,6 +12,7 @@ const MAX_ARROWS = 60;
 const MAX_SERVICES = 20;
 const MAX_NAME_LENGTH = 17;
 const MAX_LABEL_PORTS = 2;
+const LABEL_PADDING = 6;
 
 /** The age in milliseconds at which an arrow fades. */
 const OLD = 5 * 60_000;
@@ -23,6 +24,8 @@ const KIND_TEXT = {endpoint: 'endpoint', outside: 'published ports', unknown: 'u
 
 const at = id => document.getElementById(id);
 const drawing = at('calls');
+const ruler = document.createElement('canvas').getContext('2d');
+let placed = {shape: '', boxes: [], arrows: []};
 const arrowLayer = svg('g');
 const boxLayer = svg('g');
 const labelLayer = svg('g', {'aria-hidden': 'true'});
@@ -55,16 +58,19 @@ export function drawServiceMap(now) {
 /** Joins the calls that have the same parties and verdict into one arrow. Refused ones come first. */
 function arrowsOf(calls, services) {
   const boxes = new Map();
-  const boxOf = party => {
+  const boxOf = (party, call) => {
     const key = relationOf(party);
     if (!boxes.has(key)) {
-      boxes.set(key, {...party, key, service: party.kind === 'service' && services.find(each => each.name === party.name && each.network === party.network)});
+      boxes.set(key, {...party, key, networks: new Set([party.network]), service: party.kind === 'service' && services.find(each => each.name === party.name && each.network === party.network)});
+    }
+    if (party.removed) { // Only its calls tell in which networks it was.
+      call.networks.forEach(network => boxes.get(key).networks.add(network));
     }
     return boxes.get(key);
   };
   const arrows = new Map();
   for (const call of calls) {
-    const [from, to] = [boxOf(call.from), boxOf(call.to)];
+    const [from, to] = [boxOf(call.from, call), boxOf(call.to, call)];
     const verdict = call.port === 0 ? '' : verdictText(call);
     const key = [from.key, to.key, verdict].join(' ');
     if (!arrows.has(key)) {
@@ -85,18 +91,21 @@ function drawGraph(all) {
   const boxes = [...new Set(all.flatMap(arrow => [arrow.from, arrow.to]))];
   const arrows = all.filter(arrow => arrow.from !== arrow.to);
   all.forEach(arrow => arrow.label = labelOf(arrow));
-  set(drawing, 'height', boxes.length ? layOutGraph(boxes, arrows, drawing.clientWidth) : 0);
+  place(boxes, arrows);
   const classOf = arrow => arrow.level + (Date.now() - Date.parse(arrow.last) > OLD ? ' old' : '');
-  reconcile(arrowLayer, arrows, arrow => arrow.key, () => svg('path', {role: 'img'}), (path, arrow) => {
+  reconcile(arrowLayer, arrows, arrow => arrow.key, () => svg('path', {role: 'img'}, svg('title')), (path, arrow) => {
     set(path, 'class', 'arrow ' + classOf(arrow));
     set(path, 'd', arrow.path);
     set(path, 'marker-end', `url(#head-${arrow.level})`);
     set(path, 'aria-label', `${arrow.from.name} to ${arrow.to.name}: ${[...arrow.ports].join(', ')} ${arrow.verdict}`);
+    write(path.firstChild, path.getAttribute('aria-label'));
   });
-  reconcile(labelLayer, arrows, arrow => arrow.key, () => svg('text'), (text, arrow) => {
-    set(text, 'class', 'label ' + classOf(arrow));
-    set(text, 'x', arrow.at.x);
-    set(text, 'y', arrow.at.y + 4);
+  reconcile(labelLayer, arrows.filter(arrow => arrow.at), arrow => arrow.key, () => svg('g', {}, svg('rect', {rx: 5}), svg('text', {y: 4})), (label, arrow) => {
+    const [frame, text] = label.children;
+    const {x, y, width, height} = arrow.at;
+    set(label, 'class', 'label ' + classOf(arrow));
+    set(label, 'transform', `translate(${x} ${y})`);
+    Object.entries({x: -width / 2, y: -height / 2, width, height}).forEach(([name, value]) => set(frame, name, value));
     write(text, arrow.label);
   });
   const names = boxes.flatMap(box => [box.name, box.network]);
@@ -106,11 +115,28 @@ function drawGraph(all) {
     set(element, 'class', ['box', box.removed ? 'removed' : box.kind, box.service?.state].join(' '));
     set(element, 'transform', `translate(${box.x} ${box.y})`);
     set(element, 'aria-pressed', String(filter.selected === box.key));
-    write(title, [`${box.name} in network ${box.network}`, ...own.map(arrow => 'calls itself: ' + arrow.label)].join('\n'));
+    const networks = [...box.networks].join(', ');
+    write(title, [`${box.name} in network ${networks}`, ...own.map(arrow => 'calls itself: ' + arrow.label)].join('\n'));
     write(name, shortName(box.name, names, MAX_NAME_LENGTH) + (own.length ? ' ↻' : ''));
-    write(network, 'in ' + shortName(box.network, names, MAX_NAME_LENGTH));
+    write(network, 'in ' + shortName(networks, names, MAX_NAME_LENGTH));
     write(detail, box.removed ? 'removed' : box.service ? accessText(box.service) : KIND_TEXT[box.kind]);
   });
+}
+
+/** Lays the graph out, or copies the previous layout if the graph is the same, because a dense one takes many attempts. */
+function place(boxes, arrows) {
+  const shape = JSON.stringify([drawing.clientWidth, boxes.map(box => box.key), arrows.map(arrow => [arrow.key, arrow.label])]);
+  if (shape === placed.shape) {
+    boxes.forEach((box, i) => Object.assign(box, {x: placed.boxes[i].x, y: placed.boxes[i].y}));
+    arrows.forEach((arrow, i) => Object.assign(arrow, {path: placed.arrows[i].path, at: placed.arrows[i].at}));
+    return;
+  }
+  for (const arrow of arrows) {
+    ruler.font = `${arrow.level === 'refused' ? 'bold' : 'normal'} 12px ${getComputedStyle(drawing).fontFamily}`;
+    arrow.labelWidth = Math.ceil(ruler.measureText(arrow.label).width) + 2 * LABEL_PADDING;
+  }
+  set(drawing, 'height', boxes.length ? layOutGraph(boxes, arrows, drawing.clientWidth) : 0);
+  placed = {shape, boxes, arrows};
 }
 
 function makeBox(box) {

@@ -5,7 +5,8 @@ const POLL_INTERVAL = 1000;
 /** The request timeout in milliseconds, which detects a dead tunnel. The node uses the same timeout for its responses. */
 const REQUEST_TIMEOUT = 10_000;
 
-export const NOT_RESPONDING = 'The node is not responding';
+const MAX_ERROR_LENGTH = 200;
+const NOT_RESPONDING = 'The node is not responding';
 
 class Source {
   /** The last good response, or null. */
@@ -45,9 +46,14 @@ class Source {
 async function get(resource) {
   const response = await fetch('v1/' + resource, {signal: AbortSignal.timeout(REQUEST_TIMEOUT)});
   if (!response.ok) {
-    throw new Error((await response.text()).trim() || `HTTP status ${response.status}`);
+    // The node explains an error in one line of plain text. A proxy may send a whole page instead.
+    const isText = response.headers.get('Content-Type')?.startsWith('text/plain');
+    const reason = isText ? (await response.text()).trim().split('\n')[0].slice(0, MAX_ERROR_LENGTH) : '';
+    throw new Error(`HTTP status ${response.status}${reason && ': ' + reason}`);
   }
-  return response.json();
+  return response.json().catch(error => {
+    throw error.name === 'SyntaxError' ? new Error('The response is not JSON') : error;
+  });
 }
 
 export const node = new Source('node status', 5000, async () => {

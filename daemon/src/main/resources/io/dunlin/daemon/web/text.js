@@ -100,6 +100,11 @@ export function ago(time, now = Date.now()) {
   return seconds < 90 ? seconds + ' s ago' : seconds < 5400 ? Math.round(seconds / 60) + ' min ago' : Math.round(seconds / 3600) + ' h ago';
 }
 
+/** Lists the first few names, and counts the others. */
+export function someOf(names, max = 3) {
+  return names.slice(0, max).join(', ') + (names.length > max ? ` and ${integer(names.length - max)} more` : '');
+}
+
 /** Describes the port of a call on the service map. */
 export function portText({port, protocol}) {
   return port === 0 ? 'port scan' : `${port}/${protocol}`;
