@@ -7,6 +7,8 @@ module io.dunlin.swarm {
     requires static transitive org.jspecify;
 
     exports io.dunlin.swarm;
+    exports io.dunlin.swarm.health to
+            io.dunlin.daemon;
     exports io.dunlin.swarm.assembly to
             io.dunlin.daemon,
             io.dunlin.overlay,

@@ -106,6 +106,18 @@ class PageOfSwarmNamespaceTest {
                 .toArray(String[]::new));
     }
 
+    @Test
+    void aFailedServiceThatIsNotRestartedNeedsAttentionAndASuccessfulOneDoesNot() {
+        create("backend2 done h2 --detach --restart-condition none", "exit 0");
+        create("backend2 dead h2 --detach --restart-condition none", "exit 1");
+        browser.open("");
+        browser.awaitText("#attention", "service backend2/dead", "0 of 1 replicas are running", "exit code was 1");
+
+        run("service rm dead");
+        browser.awaitText("#health", "Healthy");
+        run("service rm done");
+    }
+
     private String waitFor(String file) {
         return "until rm " + directory.resolve(file) + " 2>/dev/null; do sleep 0.2; done";
     }

@@ -1,5 +1,7 @@
 package io.dunlin.daemon.web;
 
+import static io.dunlin.swarm.health.TaskMessages.summarize;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.daemon.api.reply.NodesReply;
 import io.dunlin.daemon.api.reply.PublishedPorts;
@@ -20,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -51,9 +52,6 @@ record SwarmOverview(
 
     static final int MAX_ERRORS = 200;
     static final int MAX_ERRORS_PER_SERVICE = 10;
-    private static final int MAX_MESSAGE_LENGTH = 300;
-    private static final Pattern HEALTH_OUTPUT =
-            Pattern.compile("(unhealthy|health check to pass): .*", Pattern.DOTALL);
 
     /** A node, in the terms of {@link NodesReply.Node}. */
     record Node(
@@ -286,11 +284,5 @@ record SwarmOverview(
 
     private static List<String> texts(List<?> values) {
         return values.stream().map(Object::toString).toList();
-    }
-
-    /** Shortens a message, and removes the output of a health command, which can quote the task's variables. */
-    private static String summarize(String full) {
-        String message = HEALTH_OUTPUT.matcher(full).replaceFirst("$1");
-        return message.length() <= MAX_MESSAGE_LENGTH ? message : message.substring(0, MAX_MESSAGE_LENGTH) + "…";
     }
 }

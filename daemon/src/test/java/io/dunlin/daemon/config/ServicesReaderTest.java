@@ -24,6 +24,19 @@ class ServicesReaderTest {
     }
 
     @Test
+    void warnsOfAnEndpointWhoseServiceOnlyResemblesOneOfTheFile() {
+        assertThat(NodeFile.parse("node.yaml", withService("{name: webb, allowFrom: [api]}"))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("node.yaml", "names the service \"web\"", "the rules of \"webb\"");
+        assertThat(NodeFile.parse("node.yaml", withService("{name: WEB}")).warnings())
+                .isEmpty();
+        assertThat(NodeFile.parse("node.yaml", withService("{name: database}")).warnings())
+                .isEmpty();
+    }
+
+    @Test
     void readsServicesAndTheirBackends() {
         var network = NodeFile.parse(
                         "node.yaml",

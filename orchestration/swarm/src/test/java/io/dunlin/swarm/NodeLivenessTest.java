@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -61,7 +62,7 @@ class NodeLivenessTest {
                         NodeOptions.DEFAULT,
                         new MemoryPlatform((_, _) -> true));
         var stopped = new Host(Clock.fixed(NOW, ZoneOffset.UTC), uptime::get, host.pause(), host.random());
-        problems = new SwarmProblems(manager, stopped, NodeLiveness.of(manager, stopped, node));
+        problems = new SwarmProblems(manager, stopped, NodeLiveness.of(manager, stopped, node), Map::of);
     }
 
     @AfterEach

@@ -57,7 +57,7 @@ class OutdatedNodeTest {
                                 NodeConfig.named("m").dataPath(ADDRESS), manager, gossip.config(ADDRESS, ADDRESS)),
                         NodeOptions.DEFAULT,
                         new MemoryPlatform((_, _) -> true));
-        node.health().include(new SwarmProblems(manager, host, NodeLiveness.of(manager, host, node)));
+        node.health().include(new SwarmProblems(manager, host, NodeLiveness.of(manager, host, node), Map::of));
     }
 
     @AfterEach

@@ -1,7 +1,6 @@
 package io.dunlin.swarm.health;
 
 import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.cluster.state.TaskPhase;
 import java.util.regex.Pattern;
 
 /** Quotes the messages of tasks in logs and on the web page, which more people can read than a service's settings. */
@@ -18,10 +17,9 @@ public final class TaskMessages {
         return message.length() <= MAX_LENGTH ? message : message.substring(0, MAX_LENGTH) + "…";
     }
 
-    /** Returns why a task has last failed. Its node may have restarted it since, and replaced the message. */
+    /** Returns why a task has last failed. A node of 0.8.0 clears the message when it restarts the task. */
     public static String causeOfFailure(TaskEntry task) {
-        boolean hasRestarted = task.phase() == TaskPhase.STARTING || task.phase() == TaskPhase.RUNNING;
-        if ((hasRestarted || task.text().isEmpty()) && task.details().exitCode().isPresent()) {
+        if (task.text().isEmpty() && task.details().exitCode().isPresent()) {
             return "exit code " + task.details().exitCode().getAsInt();
         }
         return task.text().isEmpty() ? "its node has reported no cause" : summarize(task.text());
