@@ -280,8 +280,10 @@ class OrchestratorTest {
         assertThat(desiredSpec()).isEqualTo(V1);
         assertThat(tasks()).containsExactly("v1 RUNNING", "v1 RUNNING", "v1 RUNNING");
         assertThat(swarm.tasks()).containsAll(untouched);
-        assertThat(log)
-                .containsExactly(
+        assertThat(log).hasSize(2);
+        assertThat(log.getFirst()).matches("task web\\.1 \\(\\w+\\) on node . has failed: .*");
+        assertThat(log.getLast())
+                .isEqualTo(
                         "service web is being rolled back to its previous specification because its new tasks are failing");
     }
 
