@@ -1217,14 +1217,15 @@ components:
       description: "A new service needs either an image or a program. In an update, absent fields keep their values"
       properties:
         program: {type: array, items: {type: string}}
-        image: {type: string}
+        image: {type: string, description: "Its tag is resolved to a digest. If that fails, an update is forced"}
+        noResolveImage: {type: boolean, description: "Stores the image as it is given"}
         arguments: {type: array, items: {type: string}}
         environment: {type: array, items: {type: string}, description: "NAME=VALUE"}
         withoutEnvironment: {type: array, items: {type: string}}
         force: {type: boolean, description: "Replaces the tasks, and pulls the image again, even if nothing else changes"}
         directory: {type: string}
         user: {type: string}
-        mounts: {type: array, items: {type: string}, description: "/on/the/host:/inside[:ro]"}
+        mounts: {type: array, items: {type: string}, description: "/on/the/host:/inside[:ro]. A missing source is created; with the option mount, it fails the task"}
         withoutMounts: {type: array, items: {type: string}, description: "The target paths of the mounts to remove"}
         secrets: {type: array, items: {type: string}, description: "NAME, or source=NAME,target=FILE,uid=0,gid=0,mode=0400"}
         withoutSecrets: {type: array, items: {type: string}, description: "The names of the secrets to remove"}

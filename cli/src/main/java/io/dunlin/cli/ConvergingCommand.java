@@ -13,21 +13,20 @@ import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
  * The base class of commands that change a service and can wait until it has converged.
  *
- * <p>On a terminal, the command waits by default, and the progress is its output. Elsewhere it waits only with
- * {@code --detach=false}; the progress then goes to standard error, and standard output has its usual form.
+ * <p>The command waits unless it is detached. On a terminal, the progress is its output. Elsewhere the progress goes to
+ * standard error, and standard output has its usual form.
  */
 abstract class ConvergingCommand extends ClientCommand {
     @Option(
             names = {"-d", "--detach"},
-            description = "Exit without waiting for the service to converge. With --detach=false, wait and exit with"
-                    + " code 1 if it does not. Default: wait only on a terminal.")
-    private @Nullable Boolean detaches;
+            description =
+                    "Exit without waiting for the service to converge. Default: wait, and exit with code 1 if it does not.")
+    private boolean isDetached;
 
     @Option(
             names = {"-q", "--quiet"},
@@ -48,12 +47,11 @@ abstract class ConvergingCommand extends ClientCommand {
             Function<ServicesReply.Service, List<String>> text)
             throws IOException {
         Terminal terminal = terminal();
-        boolean waits = detaches == null ? terminal != Terminal.NONE : !detaches;
         var watch = new ServiceWatch(node, new ProgressDisplay(progressWriter(terminal), terminal));
         var services = new ArrayList<ServicesReply.Service>();
         var lines = new ArrayList<String>();
         for (ServicesReply.Service service : reply.services()) {
-            boolean isFollowed = waits && service.tasks() != null;
+            boolean isFollowed = !isDetached && service.tasks() != null;
             ServicesReply.Service latest = isFollowed ? await(watch, service, goal) : service;
             services.add(latest);
             if (!isFollowed || terminal == Terminal.NONE) {

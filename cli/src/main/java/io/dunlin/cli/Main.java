@@ -81,7 +81,8 @@ public final class Main {
                     err.println(OneLine.of(failure));
                     return failure instanceof BadInput ? ExitCode.BAD_INPUT : ExitCode.FAILED;
                 })
-                .execute(escapeAtFiles(arguments));
+                .setExpandAtFiles(false) // An argument such as @FILE may be meant for another program.
+                .execute(arguments.toArray(String[]::new));
     }
 
     /** Renders the examples without picocli's line wrapping, which would break commands and YAML that users paste. */
@@ -91,19 +92,5 @@ public final class Main {
             text.append(line.replace("%%", "%")).append(System.lineSeparator());
         }
         return text.toString();
-    }
-
-    /**
-     * Escapes {@code @FILE} arguments that follow {@code --} by doubling the {@code @}. picocli would otherwise replace
-     * them with the file's contents, although they are meant for another program, as in {@code curl -d @FILE}. picocli
-     * removes the extra {@code @} during parsing.
-     */
-    private static String[] escapeAtFiles(List<String> arguments) {
-        int end = arguments.indexOf("--");
-        String[] words = arguments.toArray(String[]::new);
-        for (int i = end + 1; end >= 0 && i < words.length; i++) {
-            words[i] = words[i].matches("(?s)@.+") ? "@" + words[i] : words[i];
-        }
-        return words;
     }
 }

@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
             "  overlay-node service create --name web --replicas 3 --publish 8080:80 nginx",
             "  overlay-node service create --name www --network front --network back busybox httpd -f -h /www",
             "  overlay-node service create --name api --replicas 3 --publish 8081:8080 -- ./api --port 8080",
-            "  overlay-node service create --name migrate --mode replicated-job --detach=false -- ./migrate",
+            "  overlay-node service create --name migrate --mode replicated-job -- ./migrate",
             "  overlay-node service create --name db --allow-from api:5432 --allow-from label=team=ops postgres",
             "  overlay-node service create web --port 80:8080",
             "  overlay-node service create dns --port 53/udp --port 53 --vip 10.0.0.53",
@@ -163,7 +163,8 @@ final class ServiceCreateCommand extends ConvergingCommand {
         Optional<Replicas.Mode> taskMode = Stream.of(Replicas.Mode.values())
                 .filter(each -> each.text().equalsIgnoreCase(mode))
                 .findFirst();
-        boolean hasTasks = !command.workload().equals(TaskWorkload.NONE);
+        TaskWorkload workload = command.workload(tasks.skipsImageResolution());
+        boolean hasTasks = !workload.equals(TaskWorkload.NONE);
         boolean isTimingForCheck = balancing.hasHealthCheck() || !hasTasks;
         try {
             Optional<String> network = soleNetwork();
@@ -185,7 +186,7 @@ final class ServiceCreateCommand extends ConvergingCommand {
                     change,
                     Labels.parse("--label", labels),
                     List.of(),
-                    tasks.registryLogin(command.workload().image(), this::printNotice),
+                    tasks.registryLogin(workload.image(), this::printNotice),
                     AccessChange.of(allowed, allowMode).validated(),
                     null);
             request = CreateService.of(network.orElse(null), spec, settings);
@@ -230,7 +231,7 @@ final class ServiceCreateCommand extends ConvergingCommand {
         boolean isGlobal = taskMode == Replicas.Mode.GLOBAL || taskMode == Replicas.Mode.GLOBAL_JOB;
         boolean isJob = taskMode == Replicas.Mode.REPLICATED_JOB || taskMode == Replicas.Mode.GLOBAL_JOB;
         return new TaskChange(
-                command.workload(),
+                command.workload(tasks.skipsImageResolution()),
                 TaskInputs.adding(variables, mounts.plain(), secrets),
                 new TaskPlacement(isGlobal, constraints, List.of(), spread, isJob),
                 tasks.settings(command.defaultDirectory()),
@@ -251,6 +252,7 @@ final class ServiceCreateCommand extends ConvergingCommand {
                             ? " joined network " + service.network() + " (use --network to choose another)"
                             : " is isolated from other services (use --network to connect it)"));
         }
+        tasks.imageWarning(service).ifPresent(this::printNotice);
         AccessWarnings.of(node, service, AccessChange.of(allowed, allowMode)).forEach(this::printNotice);
         return follow(node, created, Convergence.Goal.CREATE, ServiceText::details);
     }

@@ -48,7 +48,7 @@ import picocli.CommandLine.ParameterException;
         footer = {
             "  overlay-node service update --image nginx:1.27 --update-parallelism 2 --update-delay 10s web",
             "  overlay-node service update --args \"--port 8080 --verbose\" --env-add LEVEL=debug api",
-            "  overlay-node service update --network-add back --detach=false api",
+            "  overlay-node service update --network-add back --detach api",
             "  overlay-node service update --allow-from-add batch:5432 --allow-from-rm label=team=ops db",
             "  overlay-node service update --publish-add 8080:80 web",
             "  overlay-node service update --publish-rm 80 web    # unpublish service port 80"
@@ -73,7 +73,11 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     @Mixin
     private TaskOptions tasks = new TaskOptions();
 
-    @Option(names = "--image", paramLabel = "IMAGE", description = "Set the container image.")
+    @Option(
+            names = "--image",
+            paramLabel = "IMAGE",
+            description =
+                    "Set the container image. Its tag is resolved to a digest; if that fails, the update is forced.")
     private @Nullable String image;
 
     /** Consumes the next command-line argument verbatim, even if it looks like an option. */
@@ -100,7 +104,10 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     @Option(names = "--env-rm", paramLabel = "NAME", description = "Remove an environment variable.")
     private List<String> withoutEnvironment = new ArrayList<>();
 
-    @Option(names = "--force", description = "Replace the tasks even if nothing has changed, and pull the image again.")
+    @Option(
+            names = "--force",
+            description =
+                    "Replace the tasks even if nothing has changed, and pull the image again. A digest stays the same: use --image to resolve the tag again.")
     private boolean isForced;
 
     @Option(
@@ -197,7 +204,12 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     private TaskChange taskChange() {
         Mounts mounts = Mounts.of(flags.values(TaskOption.MOUNT));
         return new TaskChange(
-                new TaskWorkload(null, image, arguments == null ? null : split(arguments), isForced),
+                new TaskWorkload(
+                        null,
+                        image,
+                        arguments == null ? null : split(arguments),
+                        isForced,
+                        image != null && tasks.skipsImageResolution()),
                 new TaskInputs(
                         environment,
                         withoutEnvironment,
@@ -229,9 +241,14 @@ final class ServiceUpdateCommand extends ConvergingCommand {
                 ? change.registryAuth(
                         tasks.registryLogin(image == null ? currentImage(node) : image, this::printNotice))
                 : change;
-        ServicesReply reply = node.send(UpdateService.of(target.network(), target.service(), complete));
+        UpdateService request = UpdateService.of(target.network(), target.service(), complete);
+        // A registry can take longer to answer than the usual timeout allows.
+        ServicesReply reply = image == null ? node.send(request) : node.sendAndWait(request);
         if (reply.services().isEmpty()) {
             return new Output(reply, List.of("removed the access rules of the former service " + target.service()));
+        }
+        if (image != null) {
+            tasks.imageWarning(reply.services().getFirst()).ifPresent(this::printNotice);
         }
         if (!change.access().equals(AccessChange.NONE)
                 || !change.ports().added().isEmpty()) {

@@ -44,7 +44,7 @@ final class StackCommand extends CommandGroup {
         @Override
         final List<String> arguments() {
             return DockerArguments.of(
-                            spec().root().commandLine().getParseResult().expandedArgs())
+                            spec().root().commandLine().getParseResult().originalArgs())
                     .docker();
         }
     }

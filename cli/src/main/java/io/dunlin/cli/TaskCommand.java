@@ -46,12 +46,16 @@ record TaskCommand(String service, List<String> image, List<String> program) {
     }
 
     /** Returns the image or program to run, which is {@link TaskWorkload#NONE} if there is neither. */
-    TaskWorkload workload() {
+    TaskWorkload workload(boolean noResolveImage) {
         if (image.isEmpty()) {
-            return new TaskWorkload(program.isEmpty() ? null : program, null, null, false);
+            return new TaskWorkload(program.isEmpty() ? null : program, null, null, false, false);
         }
         return new TaskWorkload(
-                null, image.getFirst(), image.size() == 1 ? null : image.subList(1, image.size()), false);
+                null,
+                image.getFirst(),
+                image.size() == 1 ? null : image.subList(1, image.size()),
+                false,
+                noResolveImage);
     }
 
     /**

@@ -1,10 +1,13 @@
 package io.dunlin.cli;
 
 import io.dunlin.cli.service.DockerLogins;
+import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.spec.RegistryLogin;
 import io.dunlin.daemon.api.spec.SettingChange;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.service.ServiceSetting;
+import io.dunlin.swarm.spec.ImageReferences;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,7 +22,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * A picocli mixin with a flag for each {@link ServiceSetting}, and one for registry credentials. {@code service create}
+ * A picocli mixin with a flag for each {@link ServiceSetting}, and those for the registry. {@code service create}
  * and {@code service update} share them. An absent flag leaves its setting unchanged.
  */
 final class TaskOptions {
@@ -30,6 +33,12 @@ final class TaskOptions {
             .type(boolean.class)
             .initialValue(false)
             .description("Send the swarm the credentials that \"docker login\" has stored for the image's registry.")
+            .build();
+
+    private final OptionSpec noResolveImage = OptionSpec.builder("--no-resolve-image")
+            .type(boolean.class)
+            .initialValue(false)
+            .description("Do not ask the registry for the image's digest, for example because the image is local.")
             .build();
 
     private static Map<String, OptionSpec> flagsByField(List<ServiceSetting> settings) {
@@ -50,6 +59,7 @@ final class TaskOptions {
     void declare(CommandSpec mixin) {
         general.values().forEach(mixin::addOption);
         mixin.addOption(registryAuth);
+        mixin.addOption(noResolveImage);
         updates.values().forEach(mixin::addOption);
         rollbacks.values().forEach(mixin::addOption);
     }
@@ -84,6 +94,20 @@ final class TaskOptions {
                     "invalid " + flag.longestName() + " " + text + ": expected " + String.join(" or ", choices));
         }
         return value;
+    }
+
+    boolean skipsImageResolution() {
+        return noResolveImage.getValue();
+    }
+
+    /** Returns a warning if the node has found no digest for the image that the command has given the service. */
+    Optional<String> imageWarning(ServicesReply.Service service) {
+        return Optional.ofNullable(service.tasks())
+                .filter(tasks -> !skipsImageResolution() && tasks.kind().equals(TaskSpec.IMAGE))
+                .map(tasks -> tasks.runs().getFirst())
+                .filter(image -> !ImageReferences.isPinned(image))
+                .map(image -> "warning: no registry gave the digest of image " + image
+                        + ", so nodes may run different versions of it (use --no-resolve-image for a local image)");
     }
 
     boolean sendsRegistryLogin() {

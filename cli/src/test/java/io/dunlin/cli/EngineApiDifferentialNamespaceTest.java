@@ -4,6 +4,8 @@ import static io.dunlin.testkit.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Assumptions;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.testkit.Program;
 import java.io.IOException;
@@ -28,7 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * node, and compares their exit codes and output. Every difference must be listed in {@code differences.txt}, and every
  * listed one must occur. The two hosts are on separate networks, so that they can have the same name and address.
  *
- * <p>Docker's Python SDK and dockerode are compared in the same way, with {@code library-commands.txt}.
+ * <p>Docker's Python SDK and dockerode are compared in the same way, with {@code library-commands.txt}. With
+ * {@code flags-commands.txt}, the node gets its services from {@code overlay-node service} instead of Docker's CLI.
  *
  * <p>The normalized output of each host is written to {@code target/engine-api}.
  */
@@ -71,10 +74,22 @@ class EngineApiDifferentialNamespaceTest {
         compare(EngineApiClients.DEBIAN_CLI, "libraries", "library-commands.txt", "library-differences.txt");
     }
 
+    @Test
+    void theFlagsOfServicesMeanTheSameAsInDocker() throws IOException, InterruptedException, ExecutionException {
+        EngineApiClients.assumeAvailable(EngineApiClients.NEWEST_CLI);
+        Assumptions.assumeTrue(Program.isInstalled("docker-registry"), "docker-registry is not installed");
+        var _ = PrivateRegistry.write(directory.resolve("registry"));
+        Path launcher = Files.writeString(
+                directory.resolve("overlay-node"),
+                "#!/bin/sh\nexec '" + String.join("' '", OwnProgram.command()) + "' \"$@\"\n");
+        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+        compare(EngineApiClients.NEWEST_CLI, "flags", "flags-commands.txt", "flags-differences.txt");
+    }
+
     private void compare(Path cli, String client, String commandsFile, String differencesFile)
             throws IOException, InterruptedException, ExecutionException {
         Files.createSymbolicLink(directory.resolve("docker"), cli);
-        for (String file : List.of("functions.sh", "stack.yml", "sdk.py", "dockerode.js")) {
+        for (String file : List.of("functions.sh", "stack.yml", "sdk.py", "dockerode.js", "observe.py")) {
             Files.writeString(directory.resolve(file), resource(file));
         }
         List<String> script = resource(commandsFile)

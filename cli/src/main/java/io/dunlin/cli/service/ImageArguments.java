@@ -12,14 +12,14 @@ import picocli.CommandLine.Model.OptionSpec;
  * Finds where the options of {@code service create} end and the arguments of the image begin.
  *
  * <p>As in Docker, everything after the image belongs to the container. picocli would keep parsing options there, so
- * this class inserts {@code --} before the first argument that looks like one. There are two exceptions: options may follow a service name that is given
- * without {@code --name}, and a {@code --} that precedes all of the image's own options is a separator.
+ * this class inserts {@code --} after the image. Options may still follow a service name that is given without
+ * {@code --name}.
  */
 public record ImageArguments(CommandSpec create, Consumer<String> warnings) {
     private static final String SEPARATOR = "--";
 
     /**
-     * Returns the command line with {@code --} before the image's options. Other commands are returned unchanged.
+     * Returns the command line with {@code --} before the image's arguments. Other commands are returned unchanged.
      *
      * @param program the model of the root command
      * @param warnings receives a message if an argument probably does not have the effect that the user expects
@@ -39,31 +39,20 @@ public record ImageArguments(CommandSpec create, Consumer<String> warnings) {
 
     private List<String> separate(List<String> arguments) {
         int image = findImage(arguments);
-        if (image < 0) {
+        if (image < 0 || image == arguments.size() - 1) {
             return arguments;
         }
-        int first = image + 1;
-        while (first < arguments.size() && !arguments.get(first).startsWith("-")) {
-            first++;
-        }
-        if (first == arguments.size()) {
-            return arguments;
-        }
-        String word = arguments.get(first);
-        if (word.equals(SEPARATOR)) {
-            if (first > image + 1) {
-                warnings.accept("warning: the first -- is not passed to the container: to pass it, put another --"
-                        + " directly after the image");
-            }
-            return arguments;
-        }
+        String word = arguments.get(image + 1);
         OptionSpec own = word.startsWith(SEPARATOR) ? create.findOption(nameOf(word)) : null;
-        if (own != null && first == image + 1) {
+        if (word.equals(SEPARATOR)) {
+            warnings.accept("warning: -- follows the image, so it is passed to the container:"
+                    + " remove it unless the image's entrypoint expects it");
+        } else if (own != null) {
             warnings.accept("warning: " + own.longestName() + " follows the image, so it is passed to the container:"
                     + " put options of \"service create\" before the image");
         }
         var separated = new ArrayList<>(arguments);
-        separated.add(first, SEPARATOR);
+        separated.add(image + 1, SEPARATOR);
         return separated;
     }
 
@@ -80,10 +69,9 @@ public record ImageArguments(CommandSpec create, Consumer<String> warnings) {
             } else if (isOption(word)) {
                 hasName |= nameOf(word).equals("--name");
                 i += takesNextArgument(word) ? 1 : 0;
-            } else if (!word.startsWith("@")) { // picocli replaces @FILE with the arguments in that file.
-                if (hasName) {
-                    return i;
-                }
+            } else if (hasName) {
+                return i;
+            } else {
                 hasName = true;
             }
         }

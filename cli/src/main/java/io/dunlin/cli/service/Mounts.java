@@ -9,10 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The values of {@code --mount}, divided by how they are stored. Plain bind mounts have a short form, with which an
- * update must match the stored ones.
+ * The values of {@code --mount}, divided by how they are stored.
  *
- * @param plain the bind mounts without further settings, as {@code /SOURCE:/TARGET[:ro]}
+ * @param plain the bind mounts in the short form {@code /SOURCE:/TARGET[:ro]}, whose source is created if it is missing
  * @param options the other mounts, as values of {@link TaskOption#MOUNT}
  */
 public record Mounts(List<String> plain, List<String> options) {
@@ -27,15 +26,8 @@ public record Mounts(List<String> plain, List<String> options) {
         for (String text : given) {
             if (text.startsWith("/")) {
                 plain.add(text);
-                continue;
-            }
-            TaskMount mount = parse(text);
-            if (mount.type() == TaskMount.Type.BIND
-                    && mount.propagation().isEmpty()
-                    && !(mount.source() + mount.target()).contains(":")) {
-                plain.add(mount.source() + ":" + mount.target() + (mount.isReadOnly() ? ":ro" : ""));
             } else {
-                options.add(mount.toString());
+                options.add(parse(text).toString());
             }
         }
         return new Mounts(plain, options);

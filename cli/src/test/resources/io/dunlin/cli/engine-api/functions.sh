@@ -35,3 +35,36 @@ not_yet() { sleep 0.2; false; }
 
 # Prints the state of the swarm, for the message of a wait that failed.
 describe() { docker service ls; docker service ps --no-trunc $(docker service ls --quiet); docker ps --all; docker network ls; }
+
+# The functions of flags-commands.txt.
+
+# service COMMAND...: runs Docker's command against Docker, and Dunlin's against Dunlin. Prints only the last line of an error.
+service() {
+    local program=overlay-node
+    [ "$DOCKER_HOST" != unix:///run/docker.sock ] || program=docker
+    $program service "$@" >~/output 2>&1 || { echo "refused: $(tail -n 1 ~/output)"; false; }
+}
+
+containers() { docker ps --quiet --filter "label=com.docker.swarm.service.name=$1"; }
+
+# run NAME OPTION... IMAGE [ARGUMENT...]: creates a service, waits for it, and prints the result.
+run() {
+    service create --quiet --no-resolve-image --network back --endpoint-mode dnsrr --update-monitor 500ms --name "$@" &&
+        python3 observe.py "$1"
+}
+
+# change NAME OPTION...: updates a service, waits for it, and prints the result.
+change() {
+    local before
+    before=$(containers "$1")
+    service update --quiet --no-resolve-image "${@:2}" "$1" && python3 observe.py "$1" "$before"
+}
+
+# store OPTION... IMAGE: replaces the service "stored", and prints only its specification.
+store() {
+    docker service rm stored >/dev/null 2>&1
+    service create --detach --network back --name stored "$@" && python3 observe.py stored
+}
+
+# amend OPTION...: updates the service "stored", and prints only its specification.
+amend() { service update --detach "$@" stored && python3 observe.py stored; }

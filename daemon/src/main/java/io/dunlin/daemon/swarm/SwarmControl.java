@@ -9,7 +9,12 @@ import java.util.function.BooleanSupplier;
  *
  * @param swarm the API for managing the swarm's networks, services, tasks, secrets and nodes
  */
-public record SwarmControl(Swarm swarm, BooleanSupplier managerCheck) {
+public record SwarmControl(Swarm swarm, BooleanSupplier managerCheck, ImageResolver images) {
+    /** Creates the control of a node without a container engine. */
+    public SwarmControl(Swarm swarm, BooleanSupplier managerCheck) {
+        this(swarm, managerCheck, ImageResolver.NONE);
+    }
+
     public boolean isManager() {
         return managerCheck.getAsBoolean();
     }

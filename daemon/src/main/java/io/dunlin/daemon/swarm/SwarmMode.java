@@ -133,11 +133,13 @@ final class SwarmMode implements ClusterMode {
     }
 
     Optional<SwarmControl> control() {
-        return Optional.ofNullable(agent).map(SwarmMode::controlOf);
+        return Optional.ofNullable(agent).map(running -> controlOf(running, Optional.empty()));
     }
 
-    private static SwarmControl controlOf(SwarmAgent agent) {
-        return new SwarmControl(agent.swarm(), agent::isManager);
+    private static SwarmControl controlOf(SwarmAgent agent, Optional<ContainerTasks> containers) {
+        ImageResolver images =
+                containers.<ImageResolver>map(runner -> runner::digest).orElse(ImageResolver.NONE);
+        return new SwarmControl(agent.swarm(), agent::isManager, images);
     }
 
     /** Stores the host's new addresses, which take effect when the node restarts. */
@@ -233,7 +235,7 @@ final class SwarmMode implements ClusterMode {
         agent = started;
         isSupervising = true;
         areTasksStopped = false;
-        runningSwarm.set(controlOf(started));
+        runningSwarm.set(controlOf(started, containers));
         return new Running(
                 started,
                 containers,
@@ -272,7 +274,7 @@ final class SwarmMode implements ClusterMode {
 
         @Override
         public Optional<SwarmControl> swarm() {
-            return Optional.of(controlOf(agent));
+            return Optional.of(controlOf(agent, containers));
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.spec.Durations;
+import io.dunlin.swarm.spec.ImageReferences;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -41,7 +42,7 @@ public final class TaskText {
             table.row(
                     task.id(),
                     (row.isHistory() && task.name().equals(previous) ? " \\_ " : "") + task.name(),
-                    task.runs(),
+                    ImageReferences.abbreviate(task.runs()),
                     task.node(),
                     (task.hasFailedForGood() ? "failed" : task.state()) + " " + ago(nowMillis - task.sinceMillis()),
                     row.isHistory() ? "" : task.health(),

@@ -71,7 +71,7 @@ class RequestCodecTest {
                 new UpdateNode("a", null, null, Map.of("k", ""), List.of(), false),
                 "{'ask':'update-node','node':'a','labels':{'k':''}}");
         var change = new TaskChange(
-                new TaskWorkload(null, null, List.of(), false),
+                new TaskWorkload(null, null, List.of(), false, false),
                 TaskInputs.NONE,
                 TaskPlacement.NONE,
                 new SettingChange(Map.of("user", "")),

@@ -108,6 +108,7 @@ public final class TaskSpec {
 
     /**
      * Returns a specification that runs a container image. A non-empty command overrides the image's default command.
+     * A tag is not resolved to a digest: to deploy what has been pushed under the same tag, use {@link #again}.
      */
     public static TaskSpec image(String image, String... command) {
         var all = new ArrayList<>(List.of(image));
@@ -217,7 +218,8 @@ public final class TaskSpec {
     }
 
     /**
-     * Adds a bind mount of a host directory to the container.
+     * Adds a bind mount of a host directory to the container. The engine creates the directory if it is missing, which
+     * it does not for {@link TaskMount#bind}.
      *
      * @param mount {@code /on/the/host:/in/the/container}, followed by {@code :ro} for a read-only mount
      */

@@ -8,12 +8,15 @@ import static io.dunlin.swarm.TaskOption.HEALTH_TIMEOUT;
 import io.dunlin.lb.Strategy;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.swarm.RegistryCredentials;
 import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.TaskSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +47,23 @@ public record ServiceChange(
 
     public ServiceChange registryAuth(@Nullable RegistryLogin other) {
         return new ServiceChange(ports, tasks, labels, withoutLabels, other, access, strategy);
+    }
+
+    /**
+     * Returns a copy in which the tag of any new image is resolved to a digest. Blocks while the registry is asked.
+     *
+     * @param digests returns the digest of an image, for which it may use the credentials
+     */
+    public ServiceChange resolved(
+            BiFunction<String, Optional<RegistryCredentials>, Optional<String>> digests, boolean isUpdate) {
+        if (tasks == null) {
+            return this;
+        }
+        Optional<RegistryCredentials> credentials =
+                BadInput.validated(() -> Optional.ofNullable(registryAuth).map(RegistryLogin::toCredentials));
+        TaskWorkload workload = tasks.workload().resolved(image -> digests.apply(image, credentials), isUpdate);
+        return new ServiceChange(
+                ports, tasks.workload(workload), labels, withoutLabels, registryAuth, access, strategy);
     }
 
     /**

@@ -57,6 +57,10 @@ public record TaskChange(
                 TaskWorkload.NONE, TaskInputs.NONE, TaskPlacement.NONE, settings, TaskOptionChange.NONE, null);
     }
 
+    TaskChange workload(TaskWorkload other) {
+        return new TaskChange(other, inputs, placement, settings, optionChange, rollbackPolicy);
+    }
+
     /** Returns a copy that does not change the health interval, timeout and retries of the tasks. */
     TaskChange withoutHealthTiming() {
         TaskOptionChange rest = optionChange.except(HEALTH_TIMING);
@@ -81,8 +85,13 @@ public record TaskChange(
         try {
             TaskSpec spec = workload.applyTo(before.spec());
             inputs.requireDistinctTargets(optionChange.values(TaskOption.MOUNT));
+            TaskOptionChange options = optionChange;
             for (TaskMount mount : optionChange.values(TaskOption.MOUNT)) {
-                spec = TaskInputs.withoutPlainMount(spec, mount.target());
+                if (inputs.keepsPlainMount(spec, mount)) {
+                    options = options.except(TaskOption.MOUNT, mount);
+                } else {
+                    spec = TaskInputs.withoutPlainMount(spec, mount.target());
+                }
             }
             var after = new Tasks(inputs.applyTo(spec), placement.applyTo(before.replicas()));
             after = settings.applyTo(after, SettingChange.UNNESTED);
@@ -90,7 +99,7 @@ public record TaskChange(
                 Replicas replicas = after.replicas().rollback(after.replicas().rollback());
                 after = rollbackPolicy.applyTo(new Tasks(after.spec(), replicas), ServiceSetting.ROLLBACK);
             }
-            return new Tasks(optionChange.applyTo(after.spec()), after.replicas());
+            return new Tasks(options.applyTo(after.spec()), after.replicas());
         } catch (IllegalArgumentException e) {
             throw new BadInput(e);
         }

@@ -117,6 +117,17 @@ public record TaskInputs(
                 });
     }
 
+    /** Returns whether the tasks already have a mount in the short form, and this change does not remove it. */
+    boolean keepsPlainMount(TaskSpec before, TaskMount mount) {
+        return mount.type() == TaskMount.Type.BIND
+                && mount.propagation().isEmpty()
+                && withoutMounts.stream().map(TaskInputs::normalize).noneMatch(mount.target()::equals)
+                && before.mounts().stream()
+                        .anyMatch(plain -> plain.startsWith(mount.source() + ":")
+                                && normalize(targetOf(plain)).equals(mount.target())
+                                && plain.endsWith(":ro") == mount.isReadOnly());
+    }
+
     /** Removes the plain bind mounts at a path. A specification without any is returned unchanged. */
     static TaskSpec withoutPlainMount(TaskSpec before, String target) {
         TaskSpec spec = before;

@@ -44,6 +44,18 @@ public record TaskOptionChange(
         return new TaskOptionChange(set, removed);
     }
 
+    /** Returns a copy that does not add the given value. */
+    <T> TaskOptionChange except(TaskOption<T> option, T value) {
+        var set = new HashMap<>(options);
+        set.put(
+                option.name(),
+                values(option).stream()
+                        .filter(each -> !each.equals(value))
+                        .map(option::format)
+                        .toList());
+        return new TaskOptionChange(set, withoutOptions);
+    }
+
     TaskSpec applyTo(TaskSpec before) {
         TaskSpec spec = withoutSuperseded(before);
         for (Map.Entry<String, List<String>> removal : withoutOptions.entrySet()) {

@@ -5,8 +5,11 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.spec.ImageReferences;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param program a host program followed by its arguments
  * @param arguments the new arguments of the program or image; an empty list removes them, and null keeps them
  * @param force whether to replace the tasks, and pull the image again, even if nothing else changes
+ * @param noResolveImage whether to store the image as it is given, instead of resolving its tag to a digest
  */
 public record TaskWorkload(
         @Confidential @JsonSetter(nulls = Nulls.SET) @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
@@ -25,8 +29,23 @@ public record TaskWorkload(
         @Confidential @JsonSetter(nulls = Nulls.SET) @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
         List<String> arguments,
 
-        boolean force) {
-    public static final TaskWorkload NONE = new TaskWorkload(null, null, null, false);
+        boolean force,
+        boolean noResolveImage) {
+    public static final TaskWorkload NONE = new TaskWorkload(null, null, null, false, false);
+
+    /**
+     * Returns a copy whose image is pinned to the digest that its tag has now. If an update finds no digest, it is
+     * forced, because only a pull can then tell whether the tag has moved.
+     */
+    TaskWorkload resolved(Function<String, Optional<String>> digests, boolean isUpdate) {
+        if (image == null || image.isBlank() || noResolveImage || ImageReferences.isPinned(image)) {
+            return this;
+        }
+        String tagged = ImageReferences.withTag(image);
+        return digests.apply(tagged)
+                .map(digest -> new TaskWorkload(program, tagged + "@" + digest, arguments, force, false))
+                .orElse(new TaskWorkload(program, image, arguments, force || isUpdate, false));
+    }
 
     TaskSpec create() {
         if (programWords().isEmpty() == (image == null)) {
@@ -50,7 +69,7 @@ public record TaskWorkload(
             throw new BadInput("the program is empty: specify the program that the tasks should run");
         }
         var command = new ArrayList<>(programWords().isEmpty() ? before.command() : programWords());
-        if (image != null) {
+        if (image != null && (force || !ImageReferences.areSame(image, command.getFirst()))) {
             command.set(0, image);
         }
         if (arguments != null) {

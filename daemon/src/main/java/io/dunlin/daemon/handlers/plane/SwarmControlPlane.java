@@ -74,8 +74,8 @@ public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetwork
     @Override
     public ServicesReply.Service createService(@Nullable String network, ServiceSpec spec, ServiceChange settings)
             throws IOException {
-        return describe(
-                swarm().createService(settings.create(ServiceDefinition.of(spec).network(network))));
+        return describe(swarm().createService(resolved(settings, false)
+                .create(ServiceDefinition.of(spec).network(network))));
     }
 
     @Override
@@ -86,13 +86,20 @@ public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetwork
             throw new BadInput("service " + service.spec().name() + " cannot be updated: " + service.error());
         }
         boolean isChanged = !change.equals(ServiceChange.NONE);
+        ServiceChange resolved = resolved(change, true);
         if (rollback) {
             if (isChanged) {
-                validate(service, change);
+                validate(service, resolved);
             }
             service = swarm().rollBack(service.network(), service.id());
         }
-        return describe(isChanged ? swarm().updateService(service.network(), service.id(), change::applyTo) : service);
+        return describe(
+                isChanged ? swarm().updateService(service.network(), service.id(), resolved::applyTo) : service);
+    }
+
+    /** A worker refuses the request anyway, so it asks no registry. */
+    private ServiceChange resolved(ServiceChange change, boolean isUpdate) {
+        return control.isManager() ? change.resolved(control.images()::digest, isUpdate) : change;
     }
 
     @Override

@@ -88,12 +88,10 @@ public final class EngineClient {
      * @throws IOException if the request fails, or the last progress message reports an error
      */
     public void pull(String path, @Nullable ObjectNode credentials, Duration limit) throws IOException {
-        Map<String, String> auth = credentials == null
-                ? Map.of()
-                : Map.of("X-Registry-Auth", Base64.getUrlEncoder().encodeToString(JSON.writeValueAsBytes(credentials)));
         JsonNode last;
         // The progress messages of a large image exceed the limit for a response, so they are parsed one at a time.
-        try (InputStream progress = sendOwn("POST", path, auth, null, limit).body()) {
+        try (InputStream progress =
+                sendOwn("POST", path, authHeader(credentials), null, limit).body()) {
             last = lastJsonValue(JSON.createParser(progress));
         }
         if (last.has("errorDetail") || last.has("error")) { // "error" is deprecated since API 1.48.
@@ -101,6 +99,19 @@ public final class EngineClient {
                     .path("message")
                     .asText(last.path("error").asText("the pull failed")));
         }
+    }
+
+    /** Sends a GET request that the daemon answers by asking a registry. See {@link #pull} for the credentials. */
+    public JsonNode getFromRegistry(String path, @Nullable ObjectNode credentials, Duration limit) throws IOException {
+        return JSON.readTree(sendOwn("GET", path, authHeader(credentials), null, limit)
+                .readAll()
+                .body());
+    }
+
+    private static Map<String, String> authHeader(@Nullable ObjectNode credentials) throws IOException {
+        return credentials == null
+                ? Map.of()
+                : Map.of("X-Registry-Auth", Base64.getUrlEncoder().encodeToString(JSON.writeValueAsBytes(credentials)));
     }
 
     /** Sends a DELETE request and returns the JSON response. */

@@ -15,6 +15,7 @@ import io.dunlin.runners.containers.engine.TaskEngine;
 import io.dunlin.runners.containers.logs.ContainerLog;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
+import io.dunlin.swarm.RegistryCredentials;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskHealthCheck;
 import io.dunlin.swarm.TaskOrder;
@@ -176,6 +177,16 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
     @Override
     public Map<String, String> labels() {
         return labels;
+    }
+
+    /** Returns the digest that the image's tag has in its registry. If there is none, the log gives the reason. */
+    public Optional<String> digest(String image, Optional<RegistryCredentials> credentials) {
+        try {
+            return Optional.of(new Images(host().api()).digest(image, credentials));
+        } catch (IOException e) {
+            LOG.info(log, "image " + image + " is used without a digest: " + e.getMessage());
+            return Optional.empty();
+        }
     }
 
     @Override

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.engine.json.Json;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.spec.ImageReferences;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -114,7 +115,7 @@ final class ProcessFields implements Subject {
         if (image.isBlank()) {
             throw new IllegalArgumentException("the image is missing: expected a name such as nginx:1.27");
         }
-        if (!draft.isNew() && familiar(image).equals(familiar(image(tasks)))) {
+        if (!draft.isNew() && ImageReferences.areSame(image, image(tasks))) {
             return;
         }
         if (!image.startsWith(prefix(tasks))) {
@@ -123,13 +124,6 @@ final class ProcessFields implements Subject {
         }
         List<String> arguments = tasks.command().stream().skip(1).toList();
         draft.tasks(tasks.command(join(List.of(image.substring(prefix(tasks).length())), arguments)));
-    }
-
-    /** Removes the parts of an image reference that Docker's CLI adds or removes in every update. */
-    private static String familiar(String image) {
-        return image.replaceFirst("^(index\\.)?docker\\.io/", "")
-                .replaceFirst("^library/(?=[^/]+$)", "")
-                .replaceFirst(":latest(?=@|$)", "");
     }
 
     private static void readEnvironment(Draft draft, List<String> variables) {

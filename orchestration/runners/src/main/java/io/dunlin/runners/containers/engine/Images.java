@@ -11,6 +11,7 @@ import io.dunlin.docker.engine.EngineException;
 import io.dunlin.swarm.RegistryCredentials;
 import io.dunlin.swarm.TaskHealthCheck;
 import io.dunlin.swarm.TaskOrder;
+import io.dunlin.swarm.spec.ImageReferences;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,14 +19,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Pulls the images of tasks, and reads their health checks. Thread-safe; all calls block. */
+/** Resolves and pulls the images of tasks, and reads their health checks. Thread-safe; all calls block. */
 public record Images(TaskEngine engine) {
     private static final PrintableLog LOG = PrintableLog.of(Images.class);
 
     /** The timeout for pulling an image, which allows for large images and slow registries. */
     private static final Duration PULL_TIMEOUT = Duration.ofMinutes(30);
 
+    private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(20);
     private static final String DOCKER_HUB = "docker.io";
     private static final List<String> DEFAULT_SHELL = List.of("/bin/sh", "-c");
 
@@ -56,19 +59,51 @@ public record Images(TaskEngine engine) {
     }
 
     private Optional<JsonNode> inspect(String api, String image) throws IOException {
-        String path = api + "/images/" + encoded(image).replace("%2F", "/") + "/json";
+        String path = api + "/images/" + inPath(image) + "/json";
         return EngineException.ifKnown(() -> engine.client().get(path, REQUEST_TIMEOUT));
     }
 
-    private void pull(String image, Optional<RegistryCredentials> stored) throws IOException {
-        boolean hasTag = image.contains("@") || image.lastIndexOf(':') > image.lastIndexOf('/');
-        String path = "/images/create?fromImage=" + encoded(hasTag ? image : image + ":latest");
+    private static String inPath(String image) {
+        return encoded(image).replace("%2F", "/");
+    }
+
+    /** Returns the digest that the image's tag has in its registry, without pulling the image. */
+    public String digest(String image, Optional<RegistryCredentials> credentials) throws IOException {
+        String path = "/distribution/" + inPath(image) + "/json";
+        String digest = askRegistry(
+                        "resolve",
+                        image,
+                        credentials,
+                        auth -> engine.client().getFromRegistry(path, auth, RESOLVE_TIMEOUT))
+                .at("/Descriptor/digest")
+                .asText();
+        if (!digest.matches("[a-z0-9]+:[0-9a-f]{32,}")) {
+            throw new IOException("cannot resolve image " + image + ": the engine's answer has no digest");
+        }
+        return digest;
+    }
+
+    private void pull(String image, Optional<RegistryCredentials> credentials) throws IOException {
+        String path = "/images/create?fromImage=" + encoded(ImageReferences.withTag(image));
+        var _ = askRegistry("pull", image, credentials, auth -> {
+            engine.client().pull(path, auth, PULL_TIMEOUT);
+            return true;
+        });
+    }
+
+    @FunctionalInterface
+    private interface RegistryRequest<T> {
+        T send(@Nullable ObjectNode authConfig) throws IOException;
+    }
+
+    private static <T> T askRegistry(
+            String action, String image, Optional<RegistryCredentials> stored, RegistryRequest<T> request)
+            throws IOException {
         // An engine sends the credentials to whichever registry the image names, which an update may have changed.
         Optional<RegistryCredentials> credentials = stored.filter(each -> isFor(each, image));
         String reason;
         try {
-            engine.client().pull(path, credentials.map(Images::authConfig).orElse(null), PULL_TIMEOUT);
-            return;
+            return request.send(credentials.map(Images::authConfig).orElse(null));
         } catch (DaemonUnreachableException e) {
             throw e;
         } catch (IOException e) {
@@ -80,7 +115,7 @@ public record Images(TaskEngine engine) {
             reason += " (the service's " + stored.get() + " do not apply to this registry)";
         }
         // The cause is omitted because a registry's error message may quote the credentials.
-        throw new IOException("cannot pull image " + image + ": " + reason);
+        throw new IOException("cannot " + action + " image " + image + ": " + reason);
     }
 
     private static String redact(String text, RegistryCredentials credentials) {
