@@ -114,7 +114,8 @@ final class ServiceCreateCommand extends ConvergingCommand {
     @Option(
             names = {"--env", "-e"},
             paramLabel = "NAME=VALUE",
-            description = "Set an environment variable in the tasks. Repeatable.")
+            description =
+                    "Set an environment variable in the tasks. NAME alone copies it from this command's environment. Repeatable.")
     private List<String> environment = new ArrayList<>();
 
     @Option(
@@ -224,7 +225,7 @@ final class ServiceCreateCommand extends ConvergingCommand {
         }
         var variables = new ArrayList<String>();
         environmentFiles.forEach(file -> variables.addAll(EnvFile.read(file, System.getenv())));
-        variables.addAll(environment);
+        variables.addAll(EnvFile.inherit(environment, System.getenv()));
         List<String> spread = preferences.stream()
                 .map(preference -> preference.replaceFirst("^spread=", ""))
                 .toList();

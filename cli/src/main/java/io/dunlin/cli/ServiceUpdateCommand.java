@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import io.dunlin.cli.service.AccessWarnings;
 import io.dunlin.cli.service.Convergence;
+import io.dunlin.cli.service.EnvFile;
 import io.dunlin.cli.service.Mounts;
 import io.dunlin.cli.service.TaskFlags;
 import io.dunlin.daemon.api.client.ControlClient;
@@ -173,7 +174,7 @@ final class ServiceUpdateCommand extends ConvergingCommand {
                     "Set the load-balancing strategy (swarm only). No task is restarted, but open connections may be reset.")
     private @Nullable String strategy;
 
-    @Option(names = "--rollback", description = "Roll back to the previous configuration, like \"service rollback\".")
+    @Option(names = "--rollback", description = "Undo the whole last update, like \"service rollback --full\".")
     private boolean rollsBack;
 
     @Mixin
@@ -211,7 +212,7 @@ final class ServiceUpdateCommand extends ConvergingCommand {
                         isForced,
                         image != null && tasks.skipsImageResolution()),
                 new TaskInputs(
-                        environment,
+                        EnvFile.inherit(environment, System.getenv()),
                         withoutEnvironment,
                         mounts.plain(),
                         flags.removals(TaskOption.MOUNT),
@@ -234,7 +235,7 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     @Override
     Output execute(ControlClient node) throws IOException {
         if (rollsBack) {
-            ServicesReply reply = node.send(UpdateService.rollBack(target.network(), target.service(), false));
+            ServicesReply reply = node.send(UpdateService.rollBack(target.network(), target.service(), true));
             return follow(node, reply, Convergence.Goal.ROLLBACK, ServiceText::details);
         }
         ServiceChange complete = tasks.sendsRegistryLogin()

@@ -89,7 +89,8 @@ class DockerSemanticsNamespaceTest {
 
     /** Creates a service, and waits until its task is running. */
     private static void create(DockerHost host, String name, String options, String script) {
-        String words = "service create --isolated --no-port-wait --name " + name + " " + options + " busybox -- sh -c";
+        String words = "service create -d --isolated --no-port-wait --name " + name + " " + options
+                + " --no-resolve-image busybox sh -c";
         var command = new ArrayList<>(List.of(words.split(" ", -1)));
         command.add(script);
         host.overlay(command.toArray(String[]::new));

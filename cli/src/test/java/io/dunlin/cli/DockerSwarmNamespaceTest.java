@@ -54,14 +54,15 @@ class DockerSwarmNamespaceTest {
         host.overlay(
                 "service",
                 "create",
+                "--detach",
                 "--name",
                 "asker",
                 "--network",
                 "backend",
                 "--stop-grace-period",
                 "1s",
+                "--no-resolve-image",
                 "busybox",
-                "--",
                 "sh",
                 "-c",
                 script);

@@ -59,8 +59,8 @@ class EmbeddedWorkerNamespaceTest {
                     "image",
                     8082,
                     "h2",
+                    "--no-resolve-image",
                     "busybox",
-                    "--",
                     "sh",
                     "-c",
                     "mkdir /www && echo image > /www/index.html && exec httpd -fv -h /www");
@@ -98,6 +98,7 @@ class EmbeddedWorkerNamespaceTest {
         var command = new ArrayList<>(List.of(
                 "service",
                 "create",
+                "--detach",
                 "--name",
                 name,
                 "--publish",

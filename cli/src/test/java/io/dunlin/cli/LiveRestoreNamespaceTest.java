@@ -67,6 +67,7 @@ class LiveRestoreNamespaceTest {
             host.overlay(
                     "service",
                     "create",
+                    "--detach",
                     "--name=db",
                     "--user=root",
                     "--stop-signal=USR1",
@@ -116,10 +117,11 @@ class LiveRestoreNamespaceTest {
         host.startDaemon();
         host.importBusybox();
         host.overlay("swarm", "init");
-        host.overlay("service create --name box --publish 8080:80 --stop-grace-period 1s busybox -- httpd -f -h /bin"
-                .split(" "));
         host.overlay(
-                "service create --name program --publish 8081:80 --stop-grace-period 1s -- busybox httpd -f -h /bin"
+                "service create -d --name box --publish 8080:80 --stop-grace-period 1s --no-resolve-image busybox httpd -f -h /bin"
+                        .split(" "));
+        host.overlay(
+                "service create -d --name program --publish 8081:80 --stop-grace-period 1s -- busybox httpd -f -h /bin"
                         .split(" "));
         awaitAnswers(host);
     }

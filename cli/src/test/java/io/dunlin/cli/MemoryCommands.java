@@ -23,8 +23,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -34,6 +36,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class MemoryCommands implements AutoCloseable {
     /** The tasks that have been started, in order. */
     final List<TaskOrder> started = new CopyOnWriteArrayList<>();
+
+    /** The digest of each tagged image that a registry has. */
+    final Map<String, String> digests = new ConcurrentHashMap<>();
 
     private final MemorySwarm memory = MemorySwarm.start().runs(new Images());
     private final ReconcileLoop loop = new ReconcileLoop(Supervisor.standalone());
@@ -46,7 +51,8 @@ final class MemoryCommands implements AutoCloseable {
     MemoryCommands(Path directory) throws IOException {
         manager = memory.manager("m1");
         socket = directory.resolve("s");
-        var control = new SwarmControl(manager.swarm(), () -> true);
+        var control =
+                new SwarmControl(manager.swarm(), () -> true, (image, _) -> Optional.ofNullable(digests.get(image)));
         server = StandaloneControl.serve(manager.overlay(), loop, false, Optional.of(control), socket);
     }
 

@@ -70,7 +70,9 @@ class OutboundOnlyCommandsNamespaceTest {
                         .contains("outbound-only");
                 await(manager::logTail, () -> manager.command("status").contains("outbound-only"));
                 run(manager, "endpoint attach --network backend --name client --netns " + lab.path(manager.workload()));
-                run(manager, "service create --name web --network backend --constraint node.role==worker -- sleep 600");
+                run(
+                        manager,
+                        "service create -d --name web --network backend --constraint node.role==worker -- sleep 600");
 
                 var output = new StringWriter();
                 var writer = new PrintWriter(output, true);

@@ -101,7 +101,7 @@ class PageOfSwarmNamespaceTest {
     private void create(String service, String script) {
         String command = service.replaceFirst(
                 "(\\S+) (\\S+) (\\S+)",
-                "service create --user root --stop-grace-period 1s --network $1 --name $2 --constraint node.hostname==$3");
+                "service create -d --user root --stop-grace-period 1s --network $1 --name $2 --constraint node.hostname==$3");
         manager.command(Stream.concat(Stream.of(command.split(" ", -1)), Stream.of("--", "sh", "-c", script))
                 .toArray(String[]::new));
     }
@@ -274,17 +274,17 @@ class PageOfSwarmNamespaceTest {
     @Test
     void aFailedUpdateIsShownAsTextWithoutArgumentsOrVariables() throws IOException {
         run(
-                "service create --network backend2 --name web --constraint node.hostname==h2 --replicas 2 --stop-grace-period 1s --env WORD=turnstone -- busybox httpd -f -r sandpiper");
+                "service create -d --network backend2 --name web --constraint node.hostname==h2 --replicas 2 --stop-grace-period 1s --env WORD=turnstone -- busybox httpd -f -r sandpiper");
         browser.open("?service=backend2/web").awaitText(".rows", "busybox", "2/2");
 
-        manager.command("service", "update", "--workdir", MARKUP, "web");
+        manager.command("service", "update", "--detach", "--workdir", MARKUP, "web");
         browser.awaitText("#updates, .rows", "paused", "0 of 2 tasks", "1/2");
         browser.click("#tab-errors");
         browser.awaitText(".rows", "web.", "this host has no directory " + MARKUP);
         assertThat(browser.evaluate("all('main img').length")).isEqualTo("0");
 
         manager.command(
-                "service,create,--network,backend2,--name,sick,--constraint,node.hostname==h2,--env,WORD=turnstone,--health-cmd,echo $WORD; false,--health-interval,1s,--health-retries,1,--,sleep,1000"
+                "service,create,-d,--network,backend2,--name,sick,--constraint,node.hostname==h2,--env,WORD=turnstone,--health-cmd,echo $WORD; false,--health-interval,1s,--health-retries,1,--,sleep,1000"
                         .split(",", -1));
         browser.open("?list=errors").awaitText(".rows", "sick.1", "unhealthy");
         await(() -> run("service ps sick").contains("turnstone"));
@@ -302,11 +302,11 @@ class PageOfSwarmNamespaceTest {
     @Order(Order.DEFAULT + 1)
     void aServiceWithoutABackendOrAReportDoesNotRefuseItsCallers() throws IOException {
         browser.open("?service=backend/api");
-        run("service scale api=0 --network backend");
+        run("service scale -d api=0 --network backend");
         browser.awaitText("#calls", "? 80/tcp no backend");
         assertThat(browser.evaluate("document.body.innerText")).doesNotContain("refuses");
 
-        run("service scale api=1 --network backend");
+        run("service scale -d api=1 --network backend");
         browser.awaitText(".rows", "1 of 1 healthy");
         lab.ip("h2", "link", "set", NamespaceLab.UNDERLAY, "down");
         try {

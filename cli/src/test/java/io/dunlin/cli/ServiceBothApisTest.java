@@ -80,12 +80,12 @@ class ServiceBothApisTest {
         });
         JsonNode after = spec();
 
-        node.ok("service rollback --full web");
+        node.ok("service rollback -d --full web");
         assertThat(spec()).isEqualTo(before);
-        node.ok("service rollback --full web");
+        node.ok("service rollback -d --full web");
         assertThat(spec()).isEqualTo(after);
 
-        node.ok("service rollback web");
+        node.ok("service rollback -d web");
         ((ObjectNode) after).withObject("/TaskTemplate/ContainerSpec").put("Image", "v1");
         assertThat(spec()).isEqualTo(after);
     }
@@ -95,43 +95,43 @@ class ServiceBothApisTest {
         createWithDocker("{}");
         update("", spec -> spec.putObject("Labels").put("a", "b"));
 
-        assertThat(node.run("service rollback web").err()).contains("use --full");
+        assertThat(node.run("service rollback -d web").err()).contains("use --full");
     }
 
     @Test
     void eitherApiUndoesTheWholeOfAnUpdateByTheCommandLine() throws IOException {
-        node.ok("service create --name web --update-monitor 1s --allow-from outside v1");
+        node.ok("service create -d --name web --update-monitor 1s --allow-from outside v1");
         JsonNode before = spec();
-        assertThat(node.run("service rollback --full web").err()).contains("no previous specification");
-        String update = "service update --replicas 2 --label-add a=b --strategy least-flows --allow-from api web";
+        assertThat(node.run("service rollback -d --full web").err()).contains("no previous specification");
+        String update = "service update -d --replicas 2 --label-add a=b --strategy least-flows --allow-from api web";
 
         node.ok(update + " --image v2 --publish-add 80");
         update("&rollback=previous", _ -> {});
         assertThat(spec()).isEqualTo(before);
 
         node.ok(update);
-        assertThat(node.ok("service rollback --full --detach=false web")).contains("tasks: 1/1 of image v1");
+        assertThat(node.ok("service rollback --full web")).contains("tasks: 1/1 of image v1");
         assertThat(spec()).isEqualTo(before);
     }
 
     @Test
     void eachApiReadsKeepsAndChangesTheStrategyThatTheOtherHasSet() throws IOException {
         createWithDocker("{'" + LABEL + "':'round-robin'}");
-        node.ok("service update --label-add a=b web");
+        node.ok("service update -d --label-add a=b web");
         assertStrategy("round-robin", "");
 
-        node.ok("service update --strategy least-flows web");
+        node.ok("service update -d --strategy least-flows web");
         assertStrategy("least-flows", "least-flows");
         update("", spec -> spec.withObject("/Labels").put("c", "d"));
         assertStrategy("least-flows", "least-flows");
 
         update("", spec -> spec.withObject("/Labels").put(LABEL, "client-hash"));
-        node.ok("service update --label-rm a --publish-add 81 web");
+        node.ok("service update -d --label-rm a --publish-add 81 web");
         assertStrategy("client-hash", "client-hash");
 
-        node.ok("service update --strategy round-robin web");
+        node.ok("service update -d --strategy round-robin web");
         assertStrategy("round-robin", "");
         assertThat(node.started).hasSizeLessThan(2);
-        assertThat(node.run("service update --strategy random web").code()).isEqualTo(2);
+        assertThat(node.run("service update -d --strategy random web").code()).isEqualTo(2);
     }
 }

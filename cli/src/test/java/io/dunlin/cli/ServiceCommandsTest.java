@@ -41,7 +41,7 @@ class ServiceCommandsTest {
     private static final JsonMapper JSON = new JsonMapper();
 
     /** Shortens the waits. The monitor period must still outlast a task that exits at once. */
-    private static final String WAIT = " --detach=false --update-monitor 1s --restart-delay 50ms ";
+    private static final String WAIT = " --update-monitor 1s --restart-delay 50ms ";
 
     @TempDir
     private Path directory;
@@ -80,24 +80,26 @@ class ServiceCommandsTest {
                 "-dp 8080:80 -eA=b box --version",
                 List.of("box", "--version"),
                 "--init=true -u box box -- sh -c x -- y",
-                List.of("box", "sh", "-c", "x", "--", "y"),
+                List.of("box", "--", "sh", "-c", "x", "--", "y"),
                 "box sh -c x -- y",
                 List.of("box", "sh", "-c", "x", "--", "y"),
                 "box curl -d @" + file,
                 List.of("box", "curl", "-d", "@" + file),
                 "box redis -- --port 1",
-                List.of("box", "redis", "--port", "1"));
+                List.of("box", "redis", "--", "--port", "1"),
+                "box java @" + file,
+                List.of("box", "java", "@" + file));
         int number = 0;
         for (Map.Entry<String, List<String>> each : commands.entrySet()) {
             String name = "s" + number++;
             node.ok("service create --name " + name + " --replicas 0 " + each.getKey());
             assertThat(node.spec(name).command()).as(each.getKey()).isEqualTo(each.getValue());
         }
-        assertThat(node.run("service create --name late box --replicas 3").err())
+        assertThat(node.run("service create -d --name late box --replicas 3").err())
                 .contains("warning: --replicas follows the image, so it is passed to the container");
-        assertThat(node.run("service create --name npm box npm start -- --port 1")
+        assertThat(node.run("service create --name npm --replicas 0 box -- npm start")
                         .err())
-                .contains("warning: the first -- is not passed to the container");
+                .contains("warning: -- follows the image, so it is passed to the container");
         // Options may follow the service's name, as in version 0.2.0.
         node.ok("service create api --replicas 0 -- sleep 9");
         assertThat(node.spec("api").kind()).isEqualTo(TaskSpec.PROGRAM);
@@ -106,12 +108,11 @@ class ServiceCommandsTest {
     @Test
     void theFlagsOfVersion020SetNoTaskOption() throws IOException {
         node.ok("network create back");
-        Result created = node.run("service create --name web --replicas 0 --network back --mount /a:/b:ro"
-                + " --mount source=/c,target=/d --health tcp:80 --health-interval 1s box");
+        Result created = node.run("service create -d --name web --replicas 0 --network back --mount /a:/b:ro"
+                + " --no-resolve-image --health tcp:80 --health-interval 1s box");
         assertThat(created.err()).isEmpty();
         node.ok("service update --health-interval 500ms --health-retries 5 --mount-rm /x --label-add a=b web");
-        assertThat(node.spec("web"))
-                .isEqualTo(TaskSpec.image("box").mount("/a:/b:ro").mount("/c:/d"));
+        assertThat(node.spec("web")).isEqualTo(TaskSpec.image("box").mount("/a:/b:ro"));
         HealthCheck check =
                 Objects.requireNonNull(node.swarm().service(null, "web").spec().health());
         assertThat(check.interval()).isEqualTo(Duration.ofMillis(500));
@@ -150,8 +151,7 @@ class ServiceCommandsTest {
         assertThat(TaskOption.all().stream()
                         .filter(option -> !spec.all(option).isEmpty())
                         .map(TaskOption::name))
-                .containsExactlyInAnyOrder(
-                        "health-interval", "no-healthcheck", "network", "mount", "cap-add", "log-driver");
+                .containsExactlyInAnyOrder("no-healthcheck", "network", "mount", "cap-add", "log-driver");
         assertThat(spec.all(TaskOption.CAP_ADD)).containsExactly("SYS_TIME");
         assertThat(spec.all(TaskOption.MOUNT)).containsExactly(TaskMount.tmpfs("/plain"));
         assertThat(spec.mounts()).isEmpty();
@@ -175,15 +175,15 @@ class ServiceCommandsTest {
                 .contains("web: converged, 2 of 2 tasks running")
                 .doesNotContain("\u001b");
 
-        node.ok("service update --detach=false --image v2 web");
+        node.ok("service update --image v2 web");
         assertThat(node.ok("service ps -f desired-state=running web")).doesNotContain(" v1 ");
         await(
                 () -> node.ok("service ps web"),
                 () -> node.ok("service ps web").matches("(?s).* \\\\_ web\\.2 +v1 +m1 +shutdown .*"));
         assertThat(node.ok("service ps --format json web").lines()).hasSize(2);
 
-        node.ok("service update --detach=false --rollback web");
-        assertThat(node.ok("service scale --detach=false web=3")).contains(" 3/3 tasks");
+        node.ok("service rollback web");
+        assertThat(node.ok("service scale web=3")).contains(" 3/3 tasks");
         assertThat(node.ok("service ps -f desired-state=running web")).doesNotContain(" v2 ");
     }
 
@@ -191,13 +191,13 @@ class ServiceCommandsTest {
     void aBadUpdateExitsWithAnError() {
         node.ok("service create --name web --replicas 2" + WAIT + "v1");
         Result rolledBack = node.run(
-                "service update --detach=false --update-monitor 1m --rollback-monitor 1s --update-failure-action rollback --image exit:3 web");
+                "service update --update-monitor 1m --rollback-monitor 1s --update-failure-action rollback --image exit:3 web");
         assertThat(rolledBack.code()).as("%s", rolledBack).isEqualTo(1);
         assertThat(rolledBack.err()).contains("service web did not converge: the update was rolled back");
         assertThat(rolledBack.out()).contains("of image v1");
 
         Result paused =
-                node.run("service update --detach=false --quiet --update-failure-action pause --image exit:3 web");
+                node.run("service update --quiet --update-failure-action pause --no-resolve-image --image exit:3 web");
         assertThat(paused.code()).as("%s", paused).isEqualTo(1);
         assertThat(paused.err().lines()).singleElement().asString().contains("the update is paused");
         assertThat(node.ok("service inspect web")).contains("  update: paused, started ");
@@ -205,8 +205,7 @@ class ServiceCommandsTest {
 
     @Test
     void tasksThatKeepFailingAndFailedJobsExitWithAnError() throws IOException {
-        Result crashing =
-                node.run("service create --name crash --detach=false --restart-delay 50ms --update-monitor 1m exit:7");
+        Result crashing = node.run("service create --name crash --restart-delay 50ms --update-monitor 1m exit:7");
         assertThat(crashing.code()).as("%s", crashing).isEqualTo(1);
         assertThat(crashing.err()).containsPattern("task crash\\.1 has failed \\d+ times");
 

@@ -40,6 +40,7 @@ class ServiceContainersNamespaceTest {
             host.overlay(
                     "service",
                     "create",
+                    "--detach",
                     "--name",
                     "web",
                     "--network",
@@ -56,8 +57,8 @@ class ServiceContainersNamespaceTest {
                     "1s",
                     "--limit-memory",
                     "64M",
+                    "--no-resolve-image",
                     "busybox",
-                    "--",
                     "sh",
                     "-c",
                     serve);
@@ -68,14 +69,18 @@ class ServiceContainersNamespaceTest {
                     host::logTail,
                     () -> host.logTail()
                             .contains("no container engine socket at /run/docker.sock or /run/podman/podman.sock"));
-            host.overlay("service", "scale", "web=0"); // until the image is imported, so that no registry is contacted
+            host.overlay(
+                    "service",
+                    "scale",
+                    "--detach",
+                    "web=0"); // until the image is imported, so that no registry is contacted
             if (engine.equals("podman")) {
                 host.startPodman();
             } else {
                 host.startDaemon();
             }
             host.importBusybox();
-            host.overlay("service", "scale", "web=2");
+            host.overlay("service", "scale", "--detach", "web=2");
             awaitAnswer(host, "hello sandpiper", "2/2");
             String containers = host.docker("ps", "--quiet");
             assertThat(host.docker("exec", containers.lines().findFirst().orElseThrow(), "nslookup", "-type=a", "web."))
@@ -93,6 +98,7 @@ class ServiceContainersNamespaceTest {
             host.overlay(
                     "service",
                     "update",
+                    "--detach",
                     "--env-add",
                     "GREETING=bye",
                     "--secret-rm",
@@ -101,7 +107,7 @@ class ServiceContainersNamespaceTest {
                     "source=to-t,target=to-s",
                     "web");
             awaitAnswer(host, "bye turnstone", "2/2");
-            host.overlay("service", "scale", "web=1");
+            host.overlay("service", "scale", "--detach", "web=1");
             awaitAnswer(host, "bye turnstone", "1/1");
             assertThat(host.overlay("service", "inspect", "web") + host.overlay("secret", "inspect", "--json", "to-t"))
                     .contains("secret: source=to-t")
@@ -124,6 +130,7 @@ class ServiceContainersNamespaceTest {
         host.overlay(
                 "service",
                 "create",
+                "--detach",
                 "--name",
                 "job",
                 "--restart-condition",

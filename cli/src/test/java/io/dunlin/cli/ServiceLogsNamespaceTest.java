@@ -93,6 +93,7 @@ class ServiceLogsNamespaceTest {
         host.command(
                 "service",
                 "create",
+                "--detach",
                 "--name",
                 "web",
                 "--user=root",
@@ -120,7 +121,7 @@ class ServiceLogsNamespaceTest {
         assertThat(Instant.parse(line.split(" ", -1)[0])).isBetween(before, after);
 
         String first = logs("--format", "json", "--tail", "1", "web").replaceAll("(?s).*\"id\":\"(\\w+)\".*", "$1");
-        host.command("service", "update", "--force", "web");
+        host.command("service", "update", "--detach", "--force", "web");
         assertThat(logs("--follow", "--raw", "--tail", "1", first.substring(0, 12)))
                 .as("following one task, until it has finished")
                 .isEqualTo("while the node is down\n");

@@ -84,7 +84,7 @@ class ServiceMapNamespaceTest {
     }
 
     private static void create(Machine manager, String name, String node, String script, String... options) {
-        String common = "service create --network shop --user root --stop-grace-period 1s --name " + name
+        String common = "service create -d --network shop --user root --stop-grace-period 1s --name " + name
                 + " --constraint node.hostname==" + node;
         manager.command(Stream.of(List.of(common.split(" ", -1)), List.of(options), List.of("--", "sh", "-c", script))
                 .flatMap(List::stream)

@@ -37,7 +37,7 @@ class ServiceTasksNamespaceTest {
 
     /** The scheduler waits only a second for the nodes' first capacity reports, and never rebalances the tasks it has placed. */
     private void awaitRunnersOnAllNodes() {
-        runOnManager("service", "create", "--name", "probe", "--mode", "global", "--", "sleep", "1000");
+        runOnManager("service", "create", "--detach", "--name", "probe", "--mode", "global", "--", "sleep", "1000");
         await(swarm::logTails, () -> runOnManager("service", "ls").contains(" 3/every node tasks"));
         runOnManager("service", "rm", "probe");
         await(swarm::logTails, () -> programs().isEmpty() && namespaces().isEmpty());
@@ -78,7 +78,8 @@ class ServiceTasksNamespaceTest {
     }
 
     private void create(String... more) {
-        var command = new java.util.ArrayList<>(List.of("service", "create", "--name", "web", "--publish", "8080:80"));
+        var command = new java.util.ArrayList<>(
+                List.of("service", "create", "--detach", "--name", "web", "--publish", "8080:80"));
         command.addAll(List.of(more));
         command.addAll(List.of("--", "/usr/bin/python3", "-m", "http.server", "80"));
         runOnManager(command.toArray(String[]::new));
@@ -93,11 +94,11 @@ class ServiceTasksNamespaceTest {
             String url = "http://" + Machine.address(i) + ":8080/one";
             await(swarm::logTails, () -> swarm.curl(url).output().equals("one\n"));
         }
-        runOnManager("service", "scale", "web=5");
+        runOnManager("service", "scale", "--detach", "web=5");
         awaitTasks("5/5");
         assertThat(runOnManager("service", "logs", "--tail", "9", "web"))
                 .containsPattern("web\\.[1-5]@h[123] \\| .*GET /one");
-        runOnManager("service", "create", "--name", "other", "--mode", "global", "--", "sleep", "1000");
+        runOnManager("service", "create", "--detach", "--name", "other", "--mode", "global", "--", "sleep", "1000");
         await(swarm::logTails, () -> runOnManager("service", "ls").contains(" 3/every node tasks"));
         runOnManager("service", "rm", "web");
         await(swarm::logTails, () -> swarm.curl("http://192.168.39.1:8080/one").status() == 7); // refused
@@ -110,6 +111,7 @@ class ServiceTasksNamespaceTest {
         runOnManager(
                 "service",
                 "create",
+                "--detach",
                 "--name",
                 "web",
                 "--restart-condition",
@@ -144,14 +146,15 @@ class ServiceTasksNamespaceTest {
                 + " 2>&1; wait";
         await(swarm::logTails, () -> swarm.curl("http://192.168.39.3:8080/one").status() == 0);
         Process client = swarm.namespaces().start(SwarmLab.CLIENT, "bash", "-c", loop);
-        runOnManager("service", "update", "--args=-u -m http.server 80", "--update-parallelism", "2", "web");
+        runOnManager(
+                "service", "update", "--detach", "--args=-u -m http.server 80", "--update-parallelism", "2", "web");
         await(
                 this::state,
                 () -> programs().size() == 4 && programs().stream().allMatch(program -> program.contains(" -u ")));
         Files.createFile(directory.resolve("calls.stop"));
         assertThat(client.onExit().join().exitValue()).isZero();
         assertThat(Files.readAllLines(calls)).hasSizeGreaterThan(20).containsOnly("one");
-        runOnManager("service", "rollback", "web");
+        runOnManager("service", "rollback", "--detach", "web");
         await(
                 this::state,
                 () -> programs().size() == 4 && programs().stream().noneMatch(program -> program.contains(" -u ")));
@@ -169,7 +172,7 @@ class ServiceTasksNamespaceTest {
         await(swarm::logTails, () -> swarm.curl("http://192.168.39.3:8080/one").status() == 0);
         assertThat(programs()).isEqualTo(before);
 
-        runOnManager("service", "update", "--constraint-rm", "node.hostname==h3", "web");
+        runOnManager("service", "update", "--detach", "--constraint-rm", "node.hostname==h3", "web");
         swarm.host(3).kill();
         await(
                 this::state,

@@ -81,7 +81,16 @@ class SwarmFaultsNamespaceTest {
         history.add("seed " + seed);
         run("network", "create", "back");
         // The nodes stay in the network, because leaving it would hide a leak.
-        run("service", "create", "--name=keep", "--network=back", "--mode=global", "--", "sleep", seconds + "0");
+        run(
+                "service",
+                "create",
+                "--detach",
+                "--name=keep",
+                "--network=back",
+                "--mode=global",
+                "--",
+                "sleep",
+                seconds + "0");
         await(swarm::logTails, () -> taskIds().size() == 3 && !processes().isEmpty());
         await(swarm::logTails, () -> run("network", "inspect", "back").contains("keep."));
 

@@ -79,7 +79,8 @@ class TaskNamesNamespaceTest {
     }
 
     private void create(String arguments) {
-        hosts.getFirst().overlay(("service create --network=back --stop-grace-period=1s " + arguments).split(" ", -1));
+        hosts.getFirst()
+                .overlay(("service create -d --network=back --stop-grace-period=1s " + arguments).split(" ", -1));
     }
 
     private List<TasksReply.Task> tasks(String service) throws IOException {

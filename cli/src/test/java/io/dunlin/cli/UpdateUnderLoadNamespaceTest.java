@@ -123,6 +123,7 @@ class UpdateUnderLoadNamespaceTest {
         run(
                 "service",
                 "create",
+                "--detach",
                 "--name=web",
                 "--user=root",
                 "--replicas=3",
@@ -140,13 +141,13 @@ class UpdateUnderLoadNamespaceTest {
         }
 
         List<Process> load = startLoad();
-        run("service", "update", "--args=-c " + version("two", 200), "web");
+        run("service", "update", "--detach", "--args=-c " + version("two", 200), "web");
         await(this::state, () -> run("service", "inspect", "web").contains("completed"));
         assertNoRequestWasLost("good update", load);
         assertThat(swarm.respondingBackends(url(2))).containsExactly("two");
 
         load = startLoad();
-        run("service", "update", "--args=-c " + version("broken", 500), "web");
+        run("service", "update", "--detach", "--args=-c " + version("broken", 500), "web");
         await(this::state, () -> run("service", "inspect", "web").contains("paused"));
         await(this::state, () -> run("service", "ps", "web").matches("(?s).*unhealthy: curl.* 500.*"));
         assertNoRequestWasLost("bad update", load);

@@ -57,6 +57,13 @@ public final class EnvFile {
         return parse(bytes, file.toString(), environment);
     }
 
+    /** Completes each bare {@code NAME} among the values of {@code --env} that is set in the caller's environment. */
+    public static List<String> inherit(List<String> variables, Map<String, String> environment) {
+        return variables.stream()
+                .map(each -> environment.containsKey(each) ? each + "=" + environment.get(each) : each)
+                .toList();
+    }
+
     static List<String> parse(byte[] bytes, String file, Map<String, String> environment) {
         String text = BadInput.validated(() -> Utf8Text.decode(bytes, line -> file + ":" + line + ": "))
                 .toString();

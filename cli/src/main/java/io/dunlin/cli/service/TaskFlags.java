@@ -72,8 +72,9 @@ public final class TaskFlags {
     }
 
     private static Flag add(CommandSpec mixin, TaskOption<?> option, String name, String label, String description) {
+        String[] names = option.equals(TaskOption.TTY) ? new String[] {"-t", name} : new String[] {name};
         OptionSpec.Builder flag =
-                OptionSpec.builder(name).description(description + (option.isRepeatable() ? ". Repeatable." : "."));
+                OptionSpec.builder(names).description(description + (option.isRepeatable() ? ". Repeatable." : "."));
         if (option.isRepeatable()) {
             flag.type(List.class).auxiliaryTypes(String.class).arity("1").paramLabel(label);
         } else if (label.isEmpty()) {

@@ -42,7 +42,7 @@ describe() { docker service ls; docker service ps --no-trunc $(docker service ls
 service() {
     local program=overlay-node
     [ "$DOCKER_HOST" != unix:///run/docker.sock ] || program=docker
-    $program service "$@" >~/output 2>&1 || { echo "refused: $(tail -n 1 ~/output)"; false; }
+    $program service "$@" >/dev/null 2>~/errors || { echo "refused: $(tail -n 1 ~/errors)"; false; }
 }
 
 containers() { docker ps --quiet --filter "label=com.docker.swarm.service.name=$1"; }

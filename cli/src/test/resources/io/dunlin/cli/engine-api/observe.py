@@ -78,7 +78,7 @@ def main(service, before=None):
     if service != "stored":
         result["Containers"] = [container(name) for name in names]
         result["IsReplaced"] = before is not None and not set(names) & set(before.split())
-    print(json.dumps(canonical(result)))
+    print(re.sub(r":latest\b", "", json.dumps(canonical(result))))
 
 
 main(*sys.argv[1:])

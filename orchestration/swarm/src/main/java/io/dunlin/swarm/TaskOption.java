@@ -219,8 +219,9 @@ public final class TaskOption<T> {
             pairs("sysctl", "Set a kernel parameter in the task's namespaces", Values::sysctl);
 
     /** Expands placeholders such as <code>{{.Task.Slot}}</code> in variables, the host name and mount sources. */
-    public static final TaskOption<Boolean> TEMPLATES =
-            flag("templates", "Expand placeholders such as {{.Task.Slot}} in variables, the host name and mounts");
+    public static final TaskOption<Boolean> TEMPLATES = flag(
+            "templates",
+            "Expand placeholders such as {{.Task.Slot}} in variables, the host name and mounts (default: on with the first one)");
 
     // The container engine
 

@@ -10,6 +10,7 @@ import io.dunlin.swarm.service.ServiceSetting;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +85,7 @@ public record TaskChange(
     public Tasks applyTo(Tasks before) {
         try {
             TaskSpec spec = workload.applyTo(before.spec());
-            inputs.requireDistinctTargets(optionChange.values(TaskOption.MOUNT));
+            inputs.requireDistinctTargets(optionChange);
             TaskOptionChange options = optionChange;
             for (TaskMount mount : optionChange.values(TaskOption.MOUNT)) {
                 if (inputs.keepsPlainMount(spec, mount)) {
@@ -99,9 +100,27 @@ public record TaskChange(
                 Replicas replicas = after.replicas().rollback(after.replicas().rollback());
                 after = rollbackPolicy.applyTo(new Tasks(after.spec(), replicas), ServiceSetting.ROLLBACK);
             }
-            return new Tasks(options.applyTo(after.spec()), after.replicas());
+            return new Tasks(withTemplates(before.spec(), options.applyTo(after.spec())), after.replicas());
         } catch (IllegalArgumentException e) {
             throw new BadInput(e);
         }
+    }
+
+    /**
+     * Turns templates on with a service's first placeholder, because Docker always expands them. A service that already
+     * has such text without templates keeps it literally.
+     */
+    private TaskSpec withTemplates(TaskSpec before, TaskSpec after) {
+        boolean isChosen =
+                !optionChange.values(TaskOption.TEMPLATES).isEmpty() || optionChange.removes(TaskOption.TEMPLATES);
+        return isChosen || hasPlaceholder(before) || !hasPlaceholder(after)
+                ? after
+                : after.set(TaskOption.TEMPLATES, true);
+    }
+
+    private static boolean hasPlaceholder(TaskSpec spec) {
+        return Stream.of(spec.environment(), spec.all(TaskOption.HOSTNAME), spec.mounts(), spec.all(TaskOption.MOUNT))
+                .flatMap(List::stream)
+                .anyMatch(value -> value.toString().contains("{{"));
     }
 }

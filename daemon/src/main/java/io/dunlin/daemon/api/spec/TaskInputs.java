@@ -1,6 +1,7 @@
 package io.dunlin.daemon.api.spec;
 
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.swarm.TaskConfig;
 import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSecret;
@@ -56,8 +57,10 @@ public record TaskInputs(
             }
             spec = spec.noSecret(name);
         }
-        for (String secret : secrets) {
-            spec = spec.secret(TaskSecret.parse(secret));
+        List<TaskSecret> added = secrets.stream().map(TaskSecret::parse).toList();
+        requireDistinct("secrets", added.stream().distinct().map(TaskSecret::path));
+        for (TaskSecret secret : added) {
+            spec = spec.secret(secret);
         }
         return spec;
     }
@@ -104,17 +107,22 @@ public record TaskInputs(
         return spec;
     }
 
-    /** Rejects a change that adds two mounts at one path, because the second would silently replace the first. */
-    void requireDistinctTargets(List<TaskMount> otherMounts) {
-        var targets = new HashSet<String>();
-        Stream.concat(
+    /** Rejects a change that adds two mounts or configs at one path, because the second would silently replace the first. */
+    void requireDistinctTargets(TaskOptionChange options) {
+        requireDistinct(
+                "mounts",
+                Stream.concat(
                         mounts.stream().filter(mount -> mount.contains(":")).map(mount -> normalize(targetOf(mount))),
-                        otherMounts.stream().map(TaskMount::target))
-                .filter(target -> !targets.add(target))
-                .findFirst()
-                .ifPresent(target -> {
-                    throw new BadInput("two mounts have the target " + target + ": remove one");
-                });
+                        options.values(TaskOption.MOUNT).stream().map(TaskMount::target)));
+        requireDistinct(
+                "configs", options.values(TaskOption.CONFIG).stream().distinct().map(TaskConfig::target));
+    }
+
+    private static void requireDistinct(String what, Stream<String> targets) {
+        var seen = new HashSet<String>();
+        targets.filter(target -> !seen.add(target)).findFirst().ifPresent(target -> {
+            throw new BadInput("two " + what + " have the target " + target + ": remove one");
+        });
     }
 
     /** Returns whether the tasks already have a mount in the short form, and this change does not remove it. */

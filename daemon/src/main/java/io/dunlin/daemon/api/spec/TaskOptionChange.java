@@ -12,9 +12,8 @@ import java.util.stream.Collectors;
 /**
  * The part of a {@link TaskChange} that sets and removes {@link TaskOption}s by name. Removals are applied first.
  *
- * <p>As in Docker, some options affect others: a health command and {@code no-healthcheck} replace each other, adding
- * a dropped capability or dropping an added one restores the engine's default, and a new log driver discards the
- * options of the old one.
+ * <p>As in Docker, some options affect others: the health options and {@code no-healthcheck} replace each other, a log
+ * driver discards the earlier log options, and {@linkplain CapabilityChange capabilities} cancel each other.
  *
  * @param options the values to set or add, in command-line syntax
  * @param withoutOptions the keys of the values to remove; an empty list removes the whole option
@@ -22,6 +21,14 @@ import java.util.stream.Collectors;
 public record TaskOptionChange(
         @Confidential Map<String, List<String>> options, Map<String, List<String>> withoutOptions) {
     public static final TaskOptionChange NONE = new TaskOptionChange(Map.of(), Map.of());
+
+    private static final List<TaskOption<?>> HEALTH = List.of(
+            TaskOption.HEALTH_CMD,
+            TaskOption.HEALTH_INTERVAL,
+            TaskOption.HEALTH_TIMEOUT,
+            TaskOption.HEALTH_RETRIES,
+            TaskOption.HEALTH_START_PERIOD,
+            TaskOption.HEALTH_START_INTERVAL);
 
     <T> List<T> values(TaskOption<T> option) {
         return options.getOrDefault(option.name(), List.of()).stream()
@@ -66,10 +73,9 @@ public record TaskOptionChange(
             }
         }
         for (String name : options.keySet()) {
-            spec = set(spec, named(name));
+            spec = CapabilityChange.OPTIONS.contains(named(name)) ? spec : set(spec, named(name));
         }
-        spec = cancel(before, spec, TaskOption.CAP_ADD, TaskOption.CAP_DROP);
-        spec = cancel(before, spec, TaskOption.CAP_DROP, TaskOption.CAP_ADD);
+        spec = new CapabilityChange(values(TaskOption.CAP_ADD), values(TaskOption.CAP_DROP)).applyTo(spec);
         if (!before.all(TaskOption.NETWORK).isEmpty()
                 && spec.all(TaskOption.NETWORK).isEmpty()) {
             throw new BadInput("cannot remove the last network of a service: add another network in the same update");
@@ -83,12 +89,23 @@ public record TaskOptionChange(
         if (hasCommand && isDisabled) {
             throw new BadInput("health-cmd and no-healthcheck cannot be combined: use only one");
         }
-        TaskSpec spec = hasCommand ? before.unset(TaskOption.NO_HEALTHCHECK) : before;
-        spec = isDisabled ? spec.unset(TaskOption.HEALTH_CMD) : spec;
-        List<String> driver = values(TaskOption.LOG_DRIVER);
-        return driver.isEmpty() || driver.equals(before.all(TaskOption.LOG_DRIVER))
-                ? spec
-                : spec.unset(TaskOption.LOG_OPT);
+        TaskSpec spec = before;
+        if (isDisabled && !before.isSet(TaskOption.NO_HEALTHCHECK)) {
+            for (TaskOption<?> option : HEALTH) {
+                spec = spec.unset(option);
+            }
+        } else if (!isDisabled
+                && HEALTH.stream().anyMatch(option -> options.containsKey(option.name()) || removes(option))) {
+            spec = spec.unset(TaskOption.NO_HEALTHCHECK);
+        }
+        if (!values(TaskOption.LOG_DRIVER).isEmpty()) {
+            // Options that are given again keep their places, so that no task is replaced for their order.
+            List<Map.Entry<String, String>> given = values(TaskOption.LOG_OPT);
+            for (Map.Entry<String, String> option : before.all(TaskOption.LOG_OPT)) {
+                spec = given.contains(option) ? spec : spec.remove(TaskOption.LOG_OPT, option.getKey());
+            }
+        }
+        return spec;
     }
 
     private <T> TaskSpec set(TaskSpec before, TaskOption<T> option) {
@@ -113,23 +130,17 @@ public record TaskOptionChange(
 
     /** Removes a value. A network or config must exist, or a typo would leave the tasks with access to it. */
     private static TaskSpec remove(TaskSpec before, TaskOption<?> option, String key) {
+        if (option == TaskOption.DNS_OPTION
+                && key.contains(":")
+                && !before.all(TaskOption.DNS_OPTION).contains(key)) {
+            return before; // As in Docker, ndots:5 does not stand for ndots:2.
+        }
         TaskSpec after = before.remove(option, key);
         if (after.equals(before) && (option == TaskOption.NETWORK || option == TaskOption.CONFIG)) {
             throw new BadInput("cannot remove " + option + " " + key
                     + ": expected the name of one that the service uses " + before.all(option));
         }
         return after;
-    }
-
-    /** Removes from both lists each capability that this change puts into one list while it was in the other. */
-    private TaskSpec cancel(TaskSpec before, TaskSpec after, TaskOption<String> list, TaskOption<String> opposite) {
-        TaskSpec spec = after;
-        for (String capability : values(list)) {
-            if (before.all(opposite).contains(capability)) {
-                spec = spec.remove(list, capability).remove(opposite, capability);
-            }
-        }
-        return spec;
     }
 
     private static TaskOption<?> named(String name) {

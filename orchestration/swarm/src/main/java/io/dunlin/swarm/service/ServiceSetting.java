@@ -15,6 +15,7 @@ import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.spec.Durations;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +55,7 @@ public record ServiceSetting(
 
     public static final ServiceSetting DIRECTORY = text("directory", "--workdir -w DIRECTORY")
             .help("Set the working directory of the tasks. Default: the current directory for ./PROGRAM, otherwise /.")
-            .inSpec(TaskSpec::directory, TaskSpec::directory);
+            .inRemovable(TaskSpec::directory, TaskSpec::directory);
 
     public static final ServiceSetting MAX_CONCURRENT = count("maxConcurrent", "--max-concurrent COUNT")
             .help("Set how many tasks of a replicated job run at a time. Default: all.")
@@ -67,7 +68,7 @@ public record ServiceSetting(
             DIRECTORY,
             text("user", "--user -u USER")
                     .help("Set the user that the tasks run as. Default: nobody for a program, or the image's user.")
-                    .inSpec(TaskSpec::user, TaskSpec::user),
+                    .inRemovable(TaskSpec::user, TaskSpec::user),
             text("cpus", "--limit-cpu COUNT")
                     .help("Set the CPU limit per task, such as 0.5.")
                     .inSpec((spec, text) -> spec.cpus(cpus(text)), TaskSpec::cpus),
@@ -96,7 +97,8 @@ public record ServiceSetting(
                             spec -> Durations.format(spec.stopGrace())),
             text("stopSignal", "--stop-signal SIGNAL")
                     .help("Set the signal that stops a task. Default: TERM, or the image's stop signal.")
-                    .inSpec((spec, text) -> spec.stop(text.toUpperCase(ROOT), spec.stopGrace()), TaskSpec::stopSignal),
+                    .inRemovable(
+                            (spec, text) -> spec.stop(text.toUpperCase(ROOT), spec.stopGrace()), TaskSpec::stopSignal),
             MAX_CONCURRENT);
 
     public static final List<ServiceSetting> UPDATE = policy("update", "pause|continue|rollback");
@@ -167,6 +169,17 @@ public record ServiceSetting(
 
     private ServiceSetting inSpec(BiFunction<TaskSpec, String, TaskSpec> set, Function<TaskSpec, Object> get) {
         return new ServiceSetting(field, isInteger, usage, help, key, set, replicasSetter, (in, _) -> get.apply(in));
+    }
+
+    /** Declares a setting that an empty value removes. Its field must be its key in {@link TaskSpec#toMap}. */
+    private ServiceSetting inRemovable(BiFunction<TaskSpec, String, TaskSpec> set, Function<TaskSpec, Object> get) {
+        return inSpec((spec, text) -> text.isEmpty() ? removedFrom(spec) : set.apply(spec, text), get);
+    }
+
+    private TaskSpec removedFrom(TaskSpec spec) {
+        var values = new HashMap<>(spec.toMap());
+        values.remove(field);
+        return TaskSpec.of(values);
     }
 
     private ServiceSetting inReplicas(BiFunction<Replicas, String, Replicas> set, Function<Replicas, Object> get) {

@@ -203,6 +203,6 @@ public final class Templates {
     private IllegalArgumentException invalid(String place, int offset) {
         return new IllegalArgumentException("invalid placeholder in " + place + ", at character " + (offset + 1)
                 + ": expected one of " + String.join(", ", fields.keySet()) + ", or index " + LABELS
-                + " \"KEY\", in double braces");
+                + " \"KEY\", in double braces; to keep the text as it is, use --templates=false");
     }
 }

@@ -157,9 +157,9 @@ class RollingUpgradeNamespaceTest {
         h1.overlayNode("network create front");
         h1.overlayNode("secret create password " + Files.writeString(directory.resolve("password"), "42 ducks"));
         h1.overlayNode(
-                "service create --name keeper --user root --network shop --constraint node.hostname==h3 --secret password -- sleep 1001");
+                "service create -d --name keeper --user root --network shop --constraint node.hostname==h3 --secret password -- sleep 1001");
         awaitState(state -> state.capacities().size() == 3);
-        h1.overlayNode("service create --name web --user root --network front " + placement + " --publish " + PORT
+        h1.overlayNode("service create -d --name web --user root --network front " + placement + " --publish " + PORT
                 + ":80 --workdir " + directory + SERVER);
         awaitState(this::hasConverged);
         assertThat(running(h1.state(), "web")).doesNotHaveDuplicates();
