@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import io.dunlin.cli.service.AccessWarnings;
 import io.dunlin.cli.service.Convergence;
+import io.dunlin.cli.service.EnvFile;
 import io.dunlin.cli.service.Mounts;
 import io.dunlin.cli.service.TaskFlags;
 import io.dunlin.daemon.api.client.ControlClient;
@@ -48,7 +49,7 @@ import picocli.CommandLine.ParameterException;
         footer = {
             "  overlay-node service update --image nginx:1.27 --update-parallelism 2 --update-delay 10s web",
             "  overlay-node service update --args \"--port 8080 --verbose\" --env-add LEVEL=debug api",
-            "  overlay-node service update --network-add back --detach=false api",
+            "  overlay-node service update --network-add back --detach api",
             "  overlay-node service update --allow-from-add batch:5432 --allow-from-rm label=team=ops db",
             "  overlay-node service update --publish-add 8080:80 web",
             "  overlay-node service update --publish-rm 80 web    # unpublish service port 80"
@@ -73,7 +74,11 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     @Mixin
     private TaskOptions tasks = new TaskOptions();
 
-    @Option(names = "--image", paramLabel = "IMAGE", description = "Set the container image.")
+    @Option(
+            names = "--image",
+            paramLabel = "IMAGE",
+            description =
+                    "Set the container image. Its tag is resolved to a digest; if that fails, the update is forced.")
     private @Nullable String image;
 
     /** Consumes the next command-line argument verbatim, even if it looks like an option. */
@@ -100,7 +105,10 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     @Option(names = "--env-rm", paramLabel = "NAME", description = "Remove an environment variable.")
     private List<String> withoutEnvironment = new ArrayList<>();
 
-    @Option(names = "--force", description = "Replace the tasks even if nothing has changed, and pull the image again.")
+    @Option(
+            names = "--force",
+            description =
+                    "Replace the tasks even if nothing has changed, and pull the image again. A digest stays the same: use --image to resolve the tag again.")
     private boolean isForced;
 
     @Option(
@@ -166,7 +174,7 @@ final class ServiceUpdateCommand extends ConvergingCommand {
                     "Set the load-balancing strategy (swarm only). No task is restarted, but open connections may be reset.")
     private @Nullable String strategy;
 
-    @Option(names = "--rollback", description = "Roll back to the previous configuration, like \"service rollback\".")
+    @Option(names = "--rollback", description = "Undo the whole last update, like \"service rollback --full\".")
     private boolean rollsBack;
 
     @Mixin
@@ -197,9 +205,14 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     private TaskChange taskChange() {
         Mounts mounts = Mounts.of(flags.values(TaskOption.MOUNT));
         return new TaskChange(
-                new TaskWorkload(null, image, arguments == null ? null : split(arguments), isForced),
+                new TaskWorkload(
+                        null,
+                        image,
+                        arguments == null ? null : split(arguments),
+                        isForced,
+                        image != null && tasks.skipsImageResolution()),
                 new TaskInputs(
-                        environment,
+                        EnvFile.inherit(environment, System.getenv()),
                         withoutEnvironment,
                         mounts.plain(),
                         flags.removals(TaskOption.MOUNT),
@@ -222,16 +235,21 @@ final class ServiceUpdateCommand extends ConvergingCommand {
     @Override
     Output execute(ControlClient node) throws IOException {
         if (rollsBack) {
-            ServicesReply reply = node.send(UpdateService.rollBack(target.network(), target.service(), false));
+            ServicesReply reply = node.send(UpdateService.rollBack(target.network(), target.service(), true));
             return follow(node, reply, Convergence.Goal.ROLLBACK, ServiceText::details);
         }
         ServiceChange complete = tasks.sendsRegistryLogin()
                 ? change.registryAuth(
                         tasks.registryLogin(image == null ? currentImage(node) : image, this::printNotice))
                 : change;
-        ServicesReply reply = node.send(UpdateService.of(target.network(), target.service(), complete));
+        UpdateService request = UpdateService.of(target.network(), target.service(), complete);
+        // A registry can take longer to answer than the usual timeout allows.
+        ServicesReply reply = image == null ? node.send(request) : node.sendAndWait(request);
         if (reply.services().isEmpty()) {
             return new Output(reply, List.of("removed the access rules of the former service " + target.service()));
+        }
+        if (image != null) {
+            tasks.imageWarning(reply.services().getFirst()).ifPresent(this::printNotice);
         }
         if (!change.access().equals(AccessChange.NONE)
                 || !change.ports().added().isEmpty()) {

@@ -10,6 +10,7 @@ import io.dunlin.swarm.service.ServiceSetting;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,10 @@ public record TaskChange(
                 TaskWorkload.NONE, TaskInputs.NONE, TaskPlacement.NONE, settings, TaskOptionChange.NONE, null);
     }
 
+    TaskChange workload(TaskWorkload other) {
+        return new TaskChange(other, inputs, placement, settings, optionChange, rollbackPolicy);
+    }
+
     /** Returns a copy that does not change the health interval, timeout and retries of the tasks. */
     TaskChange withoutHealthTiming() {
         TaskOptionChange rest = optionChange.except(HEALTH_TIMING);
@@ -80,9 +85,14 @@ public record TaskChange(
     public Tasks applyTo(Tasks before) {
         try {
             TaskSpec spec = workload.applyTo(before.spec());
-            inputs.requireDistinctTargets(optionChange.values(TaskOption.MOUNT));
+            inputs.requireDistinctTargets(optionChange);
+            TaskOptionChange options = optionChange;
             for (TaskMount mount : optionChange.values(TaskOption.MOUNT)) {
-                spec = TaskInputs.withoutPlainMount(spec, mount.target());
+                if (inputs.keepsPlainMount(spec, mount)) {
+                    options = options.except(TaskOption.MOUNT, mount);
+                } else {
+                    spec = TaskInputs.withoutPlainMount(spec, mount.target());
+                }
             }
             var after = new Tasks(inputs.applyTo(spec), placement.applyTo(before.replicas()));
             after = settings.applyTo(after, SettingChange.UNNESTED);
@@ -90,9 +100,27 @@ public record TaskChange(
                 Replicas replicas = after.replicas().rollback(after.replicas().rollback());
                 after = rollbackPolicy.applyTo(new Tasks(after.spec(), replicas), ServiceSetting.ROLLBACK);
             }
-            return new Tasks(optionChange.applyTo(after.spec()), after.replicas());
+            return new Tasks(withTemplates(before.spec(), options.applyTo(after.spec())), after.replicas());
         } catch (IllegalArgumentException e) {
             throw new BadInput(e);
         }
+    }
+
+    /**
+     * Turns templates on with a service's first placeholder, because Docker always expands them. A service that already
+     * has such text without templates keeps it literally.
+     */
+    private TaskSpec withTemplates(TaskSpec before, TaskSpec after) {
+        boolean isChosen =
+                !optionChange.values(TaskOption.TEMPLATES).isEmpty() || optionChange.removes(TaskOption.TEMPLATES);
+        return isChosen || hasPlaceholder(before) || !hasPlaceholder(after)
+                ? after
+                : after.set(TaskOption.TEMPLATES, true);
+    }
+
+    private static boolean hasPlaceholder(TaskSpec spec) {
+        return Stream.of(spec.environment(), spec.all(TaskOption.HOSTNAME), spec.mounts(), spec.all(TaskOption.MOUNT))
+                .flatMap(List::stream)
+                .anyMatch(value -> value.toString().contains("{{"));
     }
 }
