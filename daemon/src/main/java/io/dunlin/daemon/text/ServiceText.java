@@ -4,6 +4,7 @@ import io.dunlin.daemon.api.reply.ServiceAccess;
 import io.dunlin.daemon.api.reply.ServiceTasks;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.node.HealthCheck;
+import io.dunlin.swarm.spec.ImageReferences;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,7 +142,12 @@ public final class ServiceText {
                     service.name(),
                     tasks == null ? "" : tasks.mode(),
                     tasks == null ? backends(service) : replicas(tasks),
-                    tasks == null ? "" : tasks.runs().stream().findFirst().orElse(""),
+                    tasks == null
+                            ? ""
+                            : tasks.runs().stream()
+                                    .findFirst()
+                                    .map(ImageReferences::abbreviate)
+                                    .orElse(""),
                     service.endpoint().format(),
                     networks.isEmpty() ? service.network() : String.join(",", networks));
         }

@@ -36,7 +36,14 @@ final class ScriptedCluster {
     }
 
     private Orchestrator newLeader() {
-        return new Orchestrator(manager, manager.host, this::nodeNames, line -> transcript.add("log: " + line));
+        return new Orchestrator(manager, manager.host, this::nodeNames, this::log);
+    }
+
+    /** Omits the lines about single tasks, which only repeat the plans and reports. */
+    private void log(String line) {
+        if (!line.matches("task \\S+ \\(\\w+\\) (on node \\S+ has failed|moves from node).*")) {
+            transcript.add("log: " + line);
+        }
     }
 
     private Set<String> nodeNames() {
