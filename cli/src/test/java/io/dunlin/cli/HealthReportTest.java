@@ -73,12 +73,12 @@ class HealthReportTest {
         assertThat(status("--check").output()).endsWith(", 1 problem\n  swarm: no quorum\n");
         assertThat(status("--json").exitCode()).as("without --check").isZero();
         assertThat(status("--json").output()).contains("\"problems\"", "\"quorum\"");
-        assertThat(metrics()).contains("\ndunlin_problems{kind=\"waiting\"} 1\n");
+        assertThat(metrics()).contains("\ndunlin_problems{kind=\"quorum\"} 1\n");
 
         problems.set(List.of());
         assertThat(status("--check").exitCode()).isZero();
         assertThat(status("--check").output()).endsWith(", everything is up\n");
-        assertThat(metrics()).contains("\ndunlin_problems{kind=\"waiting\"} 0\n");
+        assertThat(metrics()).contains("\ndunlin_problems{kind=\"quorum\"} 0\n");
     }
 
     @Test

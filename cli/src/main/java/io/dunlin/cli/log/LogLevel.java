@@ -21,10 +21,10 @@ public enum LogLevel {
         };
     }
 
-    /** Returns the SLF4J level that slf4j-jdk14 maps to the given {@code java.util.logging} level. */
-    static LogLevel of(Level level) {
+    /** Returns the SLF4J level that slf4j-jdk14 maps to the given severity of the JDK's loggers. */
+    static LogLevel of(int severity) {
         for (LogLevel each : values()) {
-            if (level.intValue() >= each.level().intValue()) {
+            if (severity >= each.level().intValue()) {
                 return each;
             }
         }

@@ -45,7 +45,7 @@ public final class ProgramLog {
     public static LevelListener printer(PrintWriter out, LogFormat format, InstantSource clock) {
         boolean isForJournal = Journal.isStandardOutput();
         return (given, message) -> {
-            LogLevel level = LogLevel.valueOf(given.name());
+            LogLevel level = LogLevel.of(given.getSeverity());
             String line = format.line(clock.instant(), level, message, null);
             out.println(isForJournal ? Journal.lines(level, line) : line);
         };
@@ -83,7 +83,7 @@ public final class ProgramLog {
 
         @Override
         public String format(LogRecord event) {
-            LogLevel level = LogLevel.of(event.getLevel());
+            LogLevel level = LogLevel.of(event.getLevel().intValue());
             String line = format.line(event.getInstant(), level, String.valueOf(event.getMessage()), event.getThrown());
             return (isForJournal ? Journal.lines(level, line) : line) + System.lineSeparator();
         }

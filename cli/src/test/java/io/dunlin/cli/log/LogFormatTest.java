@@ -56,8 +56,8 @@ class LogFormatTest {
 
     @Test
     void levelsAreThoseThatSlf4jGivesToTheJdk() {
-        assertThat(LogLevel.of(Level.SEVERE)).isEqualTo(LogLevel.ERROR);
-        assertThat(LogLevel.of(Level.FINE)).isEqualTo(LogLevel.DEBUG);
-        assertThat(LogLevel.of(Level.FINEST)).isEqualTo(LogLevel.TRACE);
+        assertThat(LogLevel.of(Level.SEVERE.intValue())).isEqualTo(LogLevel.ERROR);
+        assertThat(LogLevel.of(Level.FINE.intValue())).isEqualTo(LogLevel.DEBUG);
+        assertThat(LogLevel.of(Level.FINEST.intValue())).isEqualTo(LogLevel.TRACE);
     }
 }

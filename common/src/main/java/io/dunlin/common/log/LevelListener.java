@@ -1,7 +1,7 @@
 package io.dunlin.common.log;
 
+import java.lang.System.Logger.Level;
 import java.util.function.Consumer;
-import org.slf4j.event.Level;
 
 /** A listener to which {@link PrintableLog} passes the level of each event. Wrapping it in another listener loses the levels. */
 @FunctionalInterface

@@ -64,19 +64,19 @@ public final class PrintableLog {
 
     /** Reports a bug to a listener. */
     public void error(Consumer<String> listener, String line) {
-        report(listener, Level.ERROR, line, this::error);
+        report(listener, System.Logger.Level.ERROR, line, this::error);
     }
 
     /** Reports a problem to a listener. */
     public void warn(Consumer<String> listener, String line) {
-        report(listener, Level.WARN, line, this::warn);
+        report(listener, System.Logger.Level.WARNING, line, this::warn);
     }
 
     /** Reports a normal change to a listener. */
     public void info(Consumer<String> listener, String line) {
         report(
                 listener,
-                Level.INFO,
+                System.Logger.Level.INFO,
                 line,
                 listener instanceof DefaultListener own && own.isQuiet() ? this::debug : this::info);
     }
@@ -96,7 +96,8 @@ public final class PrintableLog {
         }
     }
 
-    private static void report(Consumer<String> listener, Level level, String line, BiConsumer<String, String> logger) {
+    private static void report(
+            Consumer<String> listener, System.Logger.Level level, String line, BiConsumer<String, String> logger) {
         if (listener instanceof DefaultListener(String prefix, var _)) {
             logger.accept("{}", prefix + line);
         } else if (listener instanceof LevelListener withLevels) {
