@@ -117,7 +117,12 @@ final class ServiceTaskCommands {
             for (Map.Entry<String, Integer> each : counts.entrySet()) {
                 var request = UpdateService.of(
                         network.value(), each.getKey(), PublishedChange.NONE, TaskChange.scale(each.getValue()));
-                all.addAll(node.send(request).services());
+                try {
+                    all.addAll(node.send(request).services());
+                } catch (IOException | RuntimeException e) {
+                    all.forEach(scaled -> printNotice("service " + scaled.name() + " has been scaled"));
+                    throw e;
+                }
             }
             return follow(
                     node, new ServicesReply(all), Convergence.Goal.UPDATE, each -> List.of(ServiceText.summary(each)));

@@ -108,8 +108,8 @@ class PageOfSwarmNamespaceTest {
 
     @Test
     void aFailedServiceThatIsNotRestartedNeedsAttentionAndASuccessfulOneDoesNot() {
-        create("backend2 done h2 --detach --restart-condition none", "exit 0");
-        create("backend2 dead h2 --detach --restart-condition none", "exit 1");
+        create("backend2 done h2 --restart-condition none", "exit 0");
+        create("backend2 dead h2 --restart-condition none", "exit 1");
         browser.open("");
         browser.awaitText("#attention", "service backend2/dead", "0 of 1 replicas are running", "exit code was 1");
 
@@ -352,9 +352,9 @@ class PageOfSwarmNamespaceTest {
     @Test
     @Order(Order.DEFAULT + 2)
     void theOldCallsOfARemovedServiceDoNotHideThatAllCallersAreRefused() {
-        create("backend shop h2 --detach", SERVE);
-        create("backend former h2 --detach", keepCalling("shop"));
-        create("backend current h2 --detach", keepCalling("shop"));
+        create("backend shop h2", SERVE);
+        create("backend former h2", keepCalling("shop"));
+        create("backend current h2", keepCalling("shop"));
         browser.open("?service=backend/shop").awaitText("#rules", "--allow-from current:80/tcp,former:80/tcp");
 
         run("service rm former");
@@ -368,9 +368,9 @@ class PageOfSwarmNamespaceTest {
     @Test
     @Order(Order.DEFAULT + 2)
     void theSuggestedRulesLeaveOutARemovedCaller() {
-        create("backend safe h2 --detach --allow-from nobody", SERVE);
-        create("backend thief h2 --detach", keepCalling("safe"));
-        create("backend owner h2 --detach", keepCalling("safe"));
+        create("backend safe h2 --allow-from nobody", SERVE);
+        create("backend thief h2", keepCalling("safe"));
+        create("backend owner h2", keepCalling("safe"));
         browser.open("?service=backend/safe").awaitText("#rules", "owner:80/tcp,thief:80/tcp");
 
         run("service rm thief");
@@ -384,9 +384,9 @@ class PageOfSwarmNamespaceTest {
     @Test
     @Order(Order.DEFAULT + 2)
     void aRemovedServiceInTwoNetworksHasOneBox() {
-        create("backend left h2 --detach", SERVE);
-        create("backend2 right h2 --detach", SERVE);
-        create("backend bridge h2 --detach --network backend2", keepCalling("left", "right"));
+        create("backend left h2", SERVE);
+        create("backend2 right h2", SERVE);
+        create("backend bridge h2 --network backend2", keepCalling("left", "right"));
         browser.open("?q=bridge").awaitText("#calls .name", "left", "right");
 
         run("service rm bridge left right");
@@ -399,8 +399,8 @@ class PageOfSwarmNamespaceTest {
     @Test
     @Order(Order.DEFAULT + 3)
     void theCallsToANodeThatHasNotReportedAreNeitherPassedNorRefused() {
-        create("backend till h2 --detach", SERVE);
-        create("backend clerk h1 --detach", keepCalling("till"));
+        create("backend till h2", SERVE);
+        create("backend clerk h1", keepCalling("till"));
         browser.open("?service=backend/till&list=calls");
         awaitRow("^clerk|till|backend|80/tcp|allowed|");
         run("service update till --detach --allow-from nobody");
@@ -415,7 +415,7 @@ class PageOfSwarmNamespaceTest {
     @Test
     @Order(Order.DEFAULT + 3)
     void aNodeThatABackendHasLeftDoesNotMakeItsServiceIncomplete() {
-        create("backend nomad h2 --detach", SERVE);
+        create("backend nomad h2", SERVE);
         browser.open("?service=backend/nomad&list=endpoints");
         awaitRow("^nomad.*|h2|.*healthy");
         run("service update nomad --detach=false --constraint-rm node.hostname==h2 --constraint-add node.hostname==h1");

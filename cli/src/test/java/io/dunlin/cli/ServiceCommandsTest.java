@@ -188,6 +188,14 @@ class ServiceCommandsTest {
     }
 
     @Test
+    void aScaleThatFailsSaysWhatItHasChanged() {
+        node.ok("service create --detach --name web v1");
+        Result scaled = node.run("service scale web=2 wbe=2");
+        assertThat(scaled.code()).isEqualTo(2);
+        assertThat(scaled.err()).contains("service web has been scaled", "service wbe not found");
+    }
+
+    @Test
     void aBadUpdateExitsWithAnError() {
         node.ok("service create --name web --replicas 2" + WAIT + "v1");
         Result rolledBack = node.run(

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -47,6 +48,7 @@ final class ServiceProblems {
                 state.services().stream().map(ParsedService::new).toList();
         Map<String, String> unplaced =
                 TaskPlanner.preview(state, services, Set.of(), nowMillis).waiting();
+        Predicate<TaskEntry> isLooping = CrashLoop.looping(state, nowMillis);
         var problems = new ArrayList<Problem>();
         for (ParsedService parsed : services) {
             ServiceEntry service = parsed.entry();
@@ -68,7 +70,7 @@ final class ServiceProblems {
                 continue;
             }
             Optional<String> missing = desired.isJob() ? stalledJob(own, cause) : shortfall(desired, own, down);
-            missing.or(() -> crashLoops(own, nowMillis))
+            missing.or(() -> crashLoops(own, isLooping))
                     .ifPresent(text -> problems.add(new Problem(
                             Problem.SERVICE, subject, text + ": " + cause.orElseGet(() -> lastFailure(own) + hint))));
             pause(service, desired, own, cause, nowMillis)
@@ -117,10 +119,8 @@ final class ServiceProblems {
                 : unplaced.map(_ -> "the job cannot continue");
     }
 
-    private static Optional<String> crashLoops(List<TaskEntry> tasks, long nowMillis) {
-        long looping = tasks.stream()
-                .filter(task -> CrashLoop.isLooping(task, nowMillis))
-                .count();
+    private static Optional<String> crashLoops(List<TaskEntry> tasks, Predicate<TaskEntry> isLooping) {
+        long looping = tasks.stream().filter(isLooping).count();
         return looping == 0
                 ? Optional.empty()
                 : Optional.of(looping + " of " + tasks.size() + " tasks are in a crash loop");

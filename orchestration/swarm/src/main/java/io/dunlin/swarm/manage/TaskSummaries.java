@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,7 @@ final class TaskSummaries {
                 host.clock().millis());
         Map<String, List<TaskEntry>> byService =
                 state.tasks().stream().collect(Collectors.groupingBy(TaskEntry::service));
+        Predicate<TaskEntry> isLooping = CrashLoop.looping(state, host.clock().millis());
         var summaries = new HashMap<String, Summary>();
         for (ServiceEntry service : services) {
             if (service.hasTasks()) {
@@ -99,9 +101,7 @@ final class TaskSummaries {
                         new Summary(
                                 (int) running,
                                 (int) tasks.stream()
-                                        .filter(task -> task.isWanted()
-                                                && CrashLoop.isLooping(
-                                                        task, host.clock().millis()))
+                                        .filter(isLooping.and(TaskEntry::isWanted))
                                         .count(),
                                 TaskCounts.of(state, parsed.get(service), tasks, down),
                                 step.pendingSlots().getOrDefault(service.id(), List.of()),

@@ -1,8 +1,13 @@
 package io.dunlin.swarm.tasks.supervisor;
 
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.cluster.state.TaskResult;
 import java.time.Duration;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Detects a crash loop by counting a task's consecutive failures shortly after startup. Managers store only a task's
@@ -41,10 +46,27 @@ public final class CrashLoop {
         };
     }
 
-    /** Returns whether a running task has crashed repeatedly and has not yet run long enough to count as stable. */
-    public static boolean isLooping(TaskEntry task, long nowMillis) {
-        return task.phase() == TaskPhase.RUNNING
-                && task.text().startsWith(PREFIX)
-                && nowMillis - task.sinceMillis() < STABLE.toMillis();
+    /**
+     * Returns a test for running tasks that have crashed repeatedly and have not yet run long enough to count as stable.
+     * A task that replaces such a task continues its loop, because its new node only counts from the move on.
+     */
+    public static Predicate<TaskEntry> looping(ClusterState state, long nowMillis) {
+        // The new node reports a loop after two failures, each of which takes less than the stable time.
+        Set<Replica> moved = state.history().stream()
+                .filter(task -> task.result() == TaskResult.FAILED
+                        && task.details().failures() > 1
+                        && task.slot() != 0
+                        && nowMillis - task.sinceMillis() < 2 * STABLE.toMillis())
+                .map(Replica::of)
+                .collect(Collectors.toSet());
+        return task -> task.phase() == TaskPhase.RUNNING
+                && nowMillis - task.sinceMillis() < STABLE.toMillis()
+                && (task.text().startsWith(PREFIX) || moved.contains(Replica.of(task)));
+    }
+
+    private record Replica(String service, int slot, String run) {
+        static Replica of(TaskEntry task) {
+            return new Replica(task.service(), task.slot(), task.run());
+        }
     }
 }

@@ -18,6 +18,7 @@ import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.scheduler.TaskKinds;
 import io.dunlin.swarm.tasks.SteppedSwarm;
+import io.dunlin.swarm.tasks.supervisor.CrashLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,22 @@ class ReschedulingTest {
         create(V1, Replicas.of(3));
         assertThat(agents.nodesInUse()).hasSize(3).doesNotContain("x");
         assertThat(agents.wanted()).extracting(TaskEntry::attempts).containsExactlyInAnyOrder(0, 0, 3);
+    }
+
+    @Test
+    void aCrashLoopLastsAfterAMoveUntilTheNewTaskIsStable() {
+        agents.fails = (_, node) -> node.equals("x");
+        create(V1, Replicas.of(3));
+        assertThat(looping()).extracting(TaskEntry::attempts).containsExactly(3);
+        agents.run(60);
+        assertThat(looping()).isEmpty();
+    }
+
+    private List<TaskEntry> looping() {
+        return agents.wanted().stream()
+                .filter(swarm.read(
+                        state -> CrashLoop.looping(state, swarm.host.clock().millis())))
+                .toList();
     }
 
     @Test
