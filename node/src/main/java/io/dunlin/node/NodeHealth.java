@@ -62,7 +62,7 @@ public final class NodeHealth {
     }
 
     /**
-     * Sets the source of {@link #swarm}. Applications cannot call this method.
+     * Sets the source of {@link #swarm()}. Applications cannot call this method.
      *
      * @hidden
      */
