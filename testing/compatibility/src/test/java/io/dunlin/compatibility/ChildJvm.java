@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -81,16 +82,25 @@ public final class ChildJvm implements AutoCloseable {
      * @throws AssertionError if no such line arrives within a minute; the message contains the last lines
      */
     public String await(String prefix) throws InterruptedException {
+        return await(prefix + "…", line -> line.startsWith(prefix)).substring(prefix.length());
+    }
+
+    /** Waits like {@link #await(String)} for a node to log a message, which follows its time and level. */
+    public void awaitLogged(String message) throws InterruptedException {
+        var _ = await("…" + message, line -> line.endsWith(message));
+    }
+
+    private String await(String description, Predicate<String> isAwaited) throws InterruptedException {
         var before = new ArrayList<String>();
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             String line = output.poll(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
             if (line == null) {
-                throw new AssertionError("no line \"" + prefix + "…\" within " + TIMEOUT.toSeconds() + " s:\n"
+                throw new AssertionError("no line \"" + description + "\" within " + TIMEOUT.toSeconds() + " s:\n"
                         + String.join("\n", before.subList(Math.max(0, before.size() - LAST_LINES), before.size())));
             }
-            if (line.startsWith(prefix)) {
-                return line.substring(prefix.length());
+            if (isAwaited.test(line)) {
+                return line;
             }
             before.add(line);
         }

@@ -56,12 +56,12 @@ class StoredSwarmTest {
         boolean knowsPlaintext = Backup.read(directory.resolve(BACKUP)).state().level() >= ClusterState.ENCRYPTED_LEVEL;
         var found = new ArrayList<String>();
         try (var manager = start(MANAGER)) {
-            manager.await("node host1 is ready");
+            manager.awaitLogged("node host1 is ready");
             // The worker is down, and is recorded with its old version.
             await(() -> state().level() >= ClusterState.MIN_LEVEL);
             found.addAll(swarm());
             try (var worker = start(WORKER)) {
-                worker.await("node host2 is ready");
+                worker.awaitLogged("node host2 is ready");
                 found.add("the worker is " + ask(WORKER, about("swarm")).path("name"));
                 List<String> before = swarm();
                 migrate();
@@ -107,7 +107,7 @@ class StoredSwarmTest {
         assertThat(backup.level()).isEqualTo(9);
         assertThat(backup.heartbeat()).hasSeconds(30);
         try (var manager = start(MANAGER)) {
-            manager.await("node host1 is ready");
+            manager.awaitLogged("node host1 is ready");
             ClusterState resumed = state();
             assertThat(resumed.level()).isEqualTo(9);
             assertThat(resumed.heartbeat()).hasSeconds(30);
