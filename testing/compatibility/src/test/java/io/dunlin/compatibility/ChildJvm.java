@@ -87,7 +87,7 @@ public final class ChildJvm implements AutoCloseable {
 
     /** Waits like {@link #await(String)} for a node to log a message, which follows its time and level. */
     public void awaitLogged(String message) throws InterruptedException {
-        var _ = await("…" + message, line -> line.endsWith(message));
+        var _ = await("… " + message, line -> line.contains(" " + message));
     }
 
     private String await(String description, Predicate<String> isAwaited) throws InterruptedException {

@@ -180,7 +180,7 @@ class StoredSwarmTest {
     /** Restores the backup on a new host, and returns a description of the restored swarm. */
     private List<String> restored() throws IOException, InterruptedException {
         try (var manager = start("host3")) {
-            manager.await("control socket ");
+            manager.awaitLogged("control socket ");
             JsonNode restored = ask(
                     "host3",
                     about("swarm-restore")
