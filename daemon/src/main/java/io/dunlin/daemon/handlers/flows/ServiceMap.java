@@ -227,7 +227,7 @@ final class ServiceMap {
 
     /**
      * Returns whether the node that decides on the calls has not reported them. An answer proves nothing, because it may
-     * have been to the first call alone. A static endpoint has no such node.
+     * have been only to the first call. A static endpoint has no such node.
      */
     private static boolean isUnknown(RecentFlow flow) {
         return flow.verdict() == FlowVerdict.SENT && !flow.target().node().isEmpty();

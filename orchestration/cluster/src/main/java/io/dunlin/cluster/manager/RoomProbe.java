@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /**
  * Finds out whether a node could store a task, before it is given one. Only a write proves that, because root may use a file
- * system's reserved blocks. A disk that has plenty of room is left alone. Thread-safe.
+ * system's reserved blocks. A disk that has plenty of room gets no write. Thread-safe.
  */
 final class RoomProbe {
     private static final String FILE = "probe";
